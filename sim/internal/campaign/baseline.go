@@ -10,29 +10,32 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file plays the runs without faults with which a campaign begins. They show the program's boundary events: its requests and
+// their responses, which are the points where a fault can strike.
+
 // simulatedBaselineRuns is how many runs without faults a simulated campaign starts with. One is not enough, because its random
 // input may not cause all kinds of event.
 const simulatedBaselineRuns = 3
 
 // baselineRuns is what the runs without faults of a campaign have shown.
 type baselineRuns struct {
-	firstResult    *simulate.Result // nil if no schedule was left for it
-	histories      []*model.History // of the runs that held
-	finding        *finding         // nil if all held
-	faultPoints    schedule.Alphabet
-	serverCanCrash bool // the one in World.Outside
+	firstResult    *simulate.Result  // nil if the campaign's limit allowed no run
+	histories      []*model.History  // of the runs that held
+	finding        *finding          // nil if all held
+	faultPoints    schedule.Alphabet // the boundary events of all these runs
+	serverCanCrash bool              // the server in World.Outside can
 }
 
 // runBaseline runs the world without faults and learns its boundary events. The runs count as schedules, and may break a property
 // like any other. onHeld, if set, gets each run that does not.
-func runBaseline(p *schedulePlayer, rec *reportBuilder, seed uint64, onHeld func(schedule.Schedule, *simulate.Result)) (baselineRuns, error) {
+func runBaseline(p *schedulePlayer, builder *reportBuilder, seed uint64, onHeld func(schedule.Schedule, *simulate.Result)) (baselineRuns, error) {
 	runs := uint64(1)
 	if p.runner.Exact {
 		runs = simulatedBaselineRuns
 	}
 	var b baselineRuns
 	var allEvents model.History
-	for i := uint64(0); i < runs && rec.schedulesLeft() > 0; i++ {
+	for i := uint64(0); i < runs && builder.schedulesLeft() > 0; i++ {
 		s := p.newSchedule(seed + i)
 		res, err := p.play(s)
 		if err == nil && i == 0 && p.runner.Exact {
@@ -43,14 +46,14 @@ func runBaseline(p *schedulePlayer, rec *reportBuilder, seed uint64, onHeld func
 		}
 		b.firstResult = cmp.Or(b.firstResult, res)
 		b.serverCanCrash = simulate.ServerCanCrash(res)
-		if rec.tally != nil && rec.tally.Baseline == nil { // another process has played the baseline
-			rec.tally.Baseline = []*model.History{res.History}
+		if builder.tally != nil && builder.tally.Baseline == nil { // discovery was in another process, so the tally has none of its runs
+			builder.tally.Baseline = []*model.History{res.History}
 		}
 		for _, e := range res.History.Events() {
 			allEvents.Append(e)
 		}
-		rec.report.Events = eventKinds(p.world.Alphabet(&allEvents))
-		b.finding = rec.addRunAndNoteFinding(s, res)
+		builder.report.Events = eventKinds(p.world.Alphabet(&allEvents))
+		b.finding = builder.addRunAndNoteFinding(s, res)
 		if b.finding != nil {
 			return b, nil
 		}

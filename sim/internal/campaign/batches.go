@@ -3,8 +3,6 @@ package campaign
 import (
 	"fmt"
 	"math"
-	"testing"
-	"time"
 
 	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/message"
@@ -17,9 +15,16 @@ import (
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
 
+// This file divides the schedules that follow the table of a long campaign into batches, which processes can share. The main process
+// goes through the batches in their order. It takes the result of a batch that has held from whichever process has run it, and runs each
+// other batch itself. So a failure is always found and shrunk in the main process. batch_worker.go has the other side.
+
 const (
-	longCampaign   = 500 // schedules
-	PerBatch       = 25
+	// PerBatch is how many schedules a batch has. The last one may have fewer, and only the main process runs that.
+	PerBatch = 25
+	// longCampaign is the number of schedules from which a campaign runs in batches.
+	longCampaign = 500
+	// maxLeakedBytes is by how much the memory of a process may grow before a new one takes over.
 	maxLeakedBytes = 64 << 20
 )
 
@@ -29,8 +34,8 @@ func (c Campaign) RunsInBatches() bool {
 	return hasManySchedules || c.Shard.Of() > 1
 }
 
-// batchRunner runs the schedules after the table of a long campaign, in batches that do not depend on each other. They count in their
-// order, up to the first failure, so it does not matter which process has run them.
+// batchRunner runs batches, which do not depend on each other. They count in their order, up to the first failure, so it does not
+// matter which process has run them.
 type batchRunner struct {
 	player                *schedulePlayer
 	randomSchedules       randomSchedules
@@ -71,14 +76,10 @@ func (c Campaign) newBatchRunner(p *schedulePlayer, baseline baselineRuns) *batc
 	}
 	first := baseline.firstResult
 	if first != nil && c.WorkerPool != nil {
-		allowed := p.allowedFaults()
-		b.testFingerprint = first.History.Digest() + fmt.Sprint(allowed.randomScheduleOptions(simulate.ServerCanCrash(first)), allowed.inputShapes())
-		for _, property := range p.world.Properties {
-			b.testFingerprint += " " + property.Name
-		}
+		b.testFingerprint = fingerprintOfTest(p, first)
 	}
 	if first != nil && c.EveryFault {
-		for i, f := range following(p.world, first, nil) {
+		for i, f := range faultsToAdd(p.world, first, nil) {
 			if c.Shard.Has(i) {
 				b.singleFaults = append(b.singleFaults, f)
 			}
@@ -87,10 +88,20 @@ func (c Campaign) newBatchRunner(p *schedulePlayer, baseline baselineRuns) *batc
 	return b
 }
 
+// fingerprintOfTest returns a text that differs between processes if their first runs, faults or properties differ.
+func fingerprintOfTest(p *schedulePlayer, first *simulate.Result) string {
+	allowed := p.allowedFaults()
+	text := first.History.Digest() + fmt.Sprint(allowed.randomScheduleOptions(simulate.ServerCanCrash(first)), allowed.inputShapes())
+	for _, property := range p.world.Properties {
+		text += " " + property.Name
+	}
+	return text
+}
+
 // countSchedules returns how many schedules the batches have, in a campaign with room for so many random ones.
-func (b *batchRunner) countSchedules(rec *reportBuilder, random int) int {
+func (b *batchRunner) countSchedules(builder *reportBuilder, random int) int {
 	if b.playsEverySingleFault {
-		return min(rec.schedulesLeft(), len(b.singleFaults))
+		return min(builder.schedulesLeft(), len(b.singleFaults))
 	}
 	return random
 }
@@ -104,23 +115,25 @@ func (b *batchRunner) setPlannedScheduleCount(report *Report, schedules int) {
 }
 
 // runAll takes what other processes have done, and runs the rest itself, also each batch with a failure.
-func (b *batchRunner) runAll(rec *reportBuilder, schedules int, shrinkTimer *shrink.TimeBudget) (*finding, error) {
-	b.setPlannedScheduleCount(rec.report, schedules)
-	for index := 0; index*PerBatch < schedules && rec.schedulesLeft() > 0; index++ {
+func (b *batchRunner) runAll(builder *reportBuilder, schedules int, shrinkTimer *shrink.TimeBudget) (*finding, error) {
+	b.setPlannedScheduleCount(builder.report, schedules)
+	for index := 0; index*PerBatch < schedules && builder.schedulesLeft() > 0; index++ {
 		size := min(PerBatch, schedules-index*PerBatch)
 		result := b.awaitResult(index, schedules/PerBatch)
-		if result.TestFingerprint == b.testFingerprint && result.Report != nil && result.Report.Schedules == size {
-			rec.addBatch(result)
+		isOfSameTest := result.TestFingerprint == b.testFingerprint
+		hasHeldCompletely := result.Report != nil && result.Report.Schedules == size
+		if isOfSameTest && hasHeldCompletely {
+			builder.addBatch(result)
 			continue
 		}
 		if result.Error != "" {
 			b.player.logProgressMessage(fmt.Sprintf("hopcheck: %s are run again, after this error: %s", message.Count(size, "schedule"), result.Error))
 		}
-		found, err := b.runBatch(rec, index, size, shrinkTimer)
+		found, err := b.runBatch(builder, index, size, shrinkTimer)
 		if found != nil || err != nil {
 			return found, err
 		}
-		if result.TestFingerprint == b.testFingerprint && result.Broken != "" && !rec.report.Stopped {
+		if isOfSameTest && result.Broken != "" && !builder.report.Stopped {
 			return nil, fmt.Errorf("%w: the program or the test keeps state from run to run. A property has broken once, and then held: %s",
 				verdict.ErrNotTested, result.Broken)
 		}
@@ -137,26 +150,28 @@ func (r *reportBuilder) addBatch(result batchResult) {
 	r.progress.notify(r.report, r.tally)
 }
 
-func (b *batchRunner) runBatch(rec *reportBuilder, index, size int, shrinkTimer *shrink.TimeBudget) (*finding, error) {
+// runBatch plays the schedules of one batch in this process, until one breaks a property.
+func (b *batchRunner) runBatch(builder *reportBuilder, index, size int, shrinkTimer *shrink.TimeBudget) (*finding, error) {
 	if !b.playsEverySingleFault {
-		return b.randomSchedules.runWithRapid(rec, b.shard.Seed(b.seed, index), size, shrinkTimer)
+		return b.randomSchedules.runWithRapid(builder, b.shard.Seed(b.seed, index), size, shrinkTimer)
 	}
 	for _, f := range b.singleFaults[index*PerBatch:][:size] {
 		s := b.player.newSchedule(b.seed, f)
 		res, err := b.player.play(s)
-		rec.report.Singles++
+		builder.report.Singles++
 		if err != nil {
 			return nil, err
 		}
-		found := rec.addRunAndNoteFinding(s, res)
-		if found != nil || rec.report.Stopped {
+		found := builder.addRunAndNoteFinding(s, res)
+		if found != nil || builder.report.Stopped {
 			return found, nil
 		}
 	}
 	return nil, nil
 }
 
-// awaitResult returns the result of a batch, or the zero value. While another process works on it, this one runs later batches.
+// awaitResult returns the result of a batch, or the zero value if the caller should run it itself. While a worker has the batch, this
+// process runs a few later ones. Only the first fullBatches are shared.
 func (b *batchRunner) awaitResult(index, fullBatches int) (result batchResult) {
 	b.pool.ReplaceRetiredWorkers()
 	if b.overMemoryLimit() {
@@ -175,62 +190,13 @@ func (b *batchRunner) awaitResult(index, fullBatches int) (result batchResult) {
 			return result
 		}
 		next, ok := b.pool.TakeJob(fullBatches)
-		if !ok || next == index {
+		if !ok || next == index { // nothing else to do, or no worker has taken this batch
 			return result
 		}
-		b.runBatchForMainProcess(next, nil)
+		b.runBatchAhead(next, nil)
 	}
-}
-
-// runBatchForMainProcess runs a batch apart from the report. After a failure or an error, the first process runs it again in its turn.
-func (b *batchRunner) runBatchForMainProcess(index int, progress func(*Report) bool) (held bool) {
-	rec := b.newBatchReportBuilder(progress)
-	noShrinking := &shrink.TimeBudget{Limit: new(time.Duration)}
-	found, err := b.runBatch(rec, index, PerBatch, noShrinking)
-	result := batchResult{TestFingerprint: b.testFingerprint}
-	switch {
-	case err != nil:
-		result.Error = err.Error()
-	case found != nil:
-		result.Broken = fmt.Sprintf("%s, by this schedule:\n%s", found.property, found.originalSchedule)
-	default:
-		result.Report = rec.report
-	}
-	if rec.tally != nil {
-		result.Seen = rec.tally.Seen
-	}
-	b.pool.PutResult(index, result)
-	return result.Report != nil
 }
 
 // overMemoryLimit reports whether this process should leave further batches to a new one. Only its end frees the memory of killed
 // programs that never return.
 func (b *batchRunner) overMemoryLimit() bool { return run.Kept() > b.leakedBytesAtStart+maxLeakedBytes }
-
-// RunAsWorker runs batches for the first process of a pool, for as long as it wants them.
-func (c Campaign) RunAsWorker(t *testing.T) {
-	p := c.newSimulatedPlayer(t)
-	c.Part = DrawsOnly
-	c.For = 0
-	rec := c.newReportBuilder(p)
-	baseline, err := runBaseline(p, rec, c.Seed, nil)
-	if err != nil || baseline.finding != nil { // the first process reports that
-		return
-	}
-	b := c.newBatchRunner(p, baseline)
-	fullBatches := b.countSchedules(rec, c.countRandomSchedules(p, rec, baseline)) / PerBatch
-	for c.WorkerPool.WorkerShouldContinue() {
-		index, ok := c.WorkerPool.TakeJob(fullBatches)
-		if !ok {
-			return
-		}
-		held := b.runBatchForMainProcess(index, func(*Report) bool { return c.WorkerPool.WorkerShouldContinue() })
-		if !held {
-			return
-		}
-		if b.overMemoryLimit() {
-			c.WorkerPool.RetireThisWorker()
-			return
-		}
-	}
-}

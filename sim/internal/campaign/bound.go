@@ -14,6 +14,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file finds how long a fault must last to cause a failure. It plays the failure's schedule again with other durations of its
+// longest fault, which package bound chooses.
+
 // Bound says for how long a fault must last to cause a failure. Runs of the failure's schedule have shown both ends. They are
 // at most a tenth or a second apart, unless a run between them has shown nothing.
 type Bound struct {
@@ -25,13 +28,16 @@ type Bound struct {
 	Says string `json:"says"`
 }
 
-// Outage returns a value for [hop.Hop].Outage below the bound. It leaves a margin, because other schedules have other timing.
-func (b Bound) Outage() time.Duration { return max(bound.RoundToSeconds(0.8*b.SurvivesS), time.Second) }
+// Outage returns a value for Hop.Outage below the bound. It leaves a margin, because other schedules have other timing.
+func (b Bound) Outage() time.Duration {
+	const safeShare = 0.8
+	return max(bound.RoundToSeconds(safeShare*b.SurvivesS), time.Second)
+}
 
 // searchMinFailingDuration returns the bound of a failure, or nil. With an error, the ends of the bound may be further apart.
 func searchMinFailingDuration(p *schedulePlayer, f *Failure) (_ *Bound, failsAtAnyDuration bool, _ error) {
 	isReproducible := f.Repeats && len(f.Broken) > 0
-	if !isReproducible || p.runner.waits() || !p.world.IsHop() {
+	if !isReproducible || p.runner.onRealClock() || !p.world.IsHop() {
 		return nil, false, nil
 	}
 	h := f.Result.History
@@ -57,17 +63,17 @@ func searchMinFailingDuration(p *schedulePlayer, f *Failure) (_ *Bound, failsAtA
 // tryFaultDuration plays the schedule of a failure with another time for one fault. The run shows nothing if that fault does not
 // strike, or only other properties break. To survive, it needs all faults of the failure.
 func tryFaultDuration(p *schedulePlayer, f *Failure, fault schedule.Fault, d time.Duration) (bound.Outcome, error) {
-	changed := func(faults ...schedule.Fault) (all []schedule.Fault) {
-		for _, one := range faults {
-			if faultplan.SameAtAnyReplica(one, fault) {
-				one.Action.For = d
+	withDuration := func(faults ...schedule.Fault) (all []schedule.Fault) {
+		for _, each := range faults {
+			if faultplan.SameAtAnyReplica(each, fault) {
+				each.Action.For = d
 			}
-			all = append(all, one)
+			all = append(all, each)
 		}
 		return all
 	}
 	s := f.Schedule
-	s.Faults = changed(s.Faults...)
+	s.Faults = withDuration(s.Faults...)
 	s.Digest = ""
 	res, err := p.play(s)
 	if err != nil {
@@ -77,9 +83,10 @@ func tryFaultDuration(p *schedulePlayer, f *Failure, fault schedule.Fault, d tim
 	missed := func(want schedule.Fault) bool {
 		return !slices.ContainsFunc(struck, func(got schedule.Fault) bool { return faultplan.SameAtAnyReplica(got, want) })
 	}
-	allStruck := !slices.ContainsFunc(changed(faultplan.Struck(f.Result.History)...), missed)
+	allStruck := !slices.ContainsFunc(withDuration(faultplan.Struck(f.Result.History)...), missed)
+	changedFaultStruck := !missed(withDuration(fault)[0])
 	switch {
-	case breaksProperty(res, f.Property) && !missed(changed(fault)[0]):
+	case breaksProperty(res, f.Property) && changedFaultStruck:
 		return bound.Fails, nil
 	case len(res.Broken) == 0 && !p.world.LeavesDoubt(res.History) && allStruck:
 		return bound.Survives, nil

@@ -17,6 +17,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 )
 
+// This file has the order of the steps of a campaign: runSteps looks for a failure, and finishReport makes the verdict.
+
 // Campaign is a series of runs of one world. sim.Campaign explains the fields that have no comment here.
 type Campaign struct {
 	World      scenario.World
@@ -50,7 +52,7 @@ type Campaign struct {
 	// ReportForWatcher, if set, converts the report that halt.Watch gets when a run never ends.
 	ReportForWatcher func(*Report) any
 
-	// validWithoutMidRecordFault is as in [replayResult].
+	// validWithoutMidRecordFault says that a replay tests something even if no fault strikes while a record is being processed.
 	validWithoutMidRecordFault bool
 }
 
@@ -59,8 +61,8 @@ type CampaignPart string
 
 // The parts of a campaign.
 const (
-	TableOnly CampaignPart = "table"
-	DrawsOnly CampaignPart = "draws"
+	TableOnly CampaignPart = "table" // the fault table
+	DrawsOnly CampaignPart = "draws" // the random schedules
 )
 
 // Run runs the campaign. A broken property is not an error: see Report.Conclusion. An error is [simulate.ErrKeepsState], or
@@ -91,11 +93,11 @@ func (c Campaign) runOn(runner Runner) (*Report, error) {
 	if err := p.world.CheckRisks(); err != nil {
 		return nil, err
 	}
-	rec := c.newReportBuilder(p)
-	results := new(campaignStepResults)
+	builder := c.newReportBuilder(p)
+	results := new(stepResults)
 	if runner.Exact { // if a simulated run never ends, another goroutine finishes the report
-		defer halt.Keep(func(cut *halt.Error) any {
-			report := c.finishReport(p, rec, results, cut)
+		defer halt.Keep(func(interruption *halt.Error) any {
+			report := c.finishReport(p, builder, results, interruption)
 			if c.ReportForWatcher != nil {
 				return c.ReportForWatcher(report)
 			}
@@ -104,89 +106,95 @@ func (c Campaign) runOn(runner Runner) (*Report, error) {
 	}
 	var err error
 	if c.Replay != nil {
-		results.replay, err = runReplay(p, rec, *c.Replay)
+		results.replay, err = runReplay(p, builder, *c.Replay)
 	} else {
-		err = c.runSteps(p, rec, results)
+		err = c.runSteps(p, builder, results)
 	}
 	if err != nil && halt.In(err) == nil {
 		return nil, err
 	}
-	return c.finishReport(p, rec, results, halt.In(err)), nil
+	return c.finishReport(p, builder, results, halt.In(err)), nil
 }
 
-// campaignStepResults has what [Campaign.finishReport] needs from the earlier steps. An interruption can come in any run, so each field is valid
+// stepResults has what [Campaign.finishReport] needs from the earlier steps. An interruption can come in any run, so each field is valid
 // at all times, also with its zero value.
-type campaignStepResults struct {
+type stepResults struct {
 	replay   replayResult
 	baseline baselineRuns
 	table    faultTable
 }
 
 // runSteps looks for a failure, and makes it small.
-func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *campaignStepResults) error {
-	savedFailure, err := runSavedSchedules(p, rec, c.Saved, c.KeepGoing)
+func (c Campaign) runSteps(p *schedulePlayer, builder *reportBuilder, results *stepResults) error {
+	savedFailure, err := runSavedSchedules(p, builder, c.Saved, c.KeepGoing)
 	switch {
 	case err != nil:
 		return err
 	case savedFailure != nil && !c.KeepGoing:
-		return reportFailureWithMinDuration(p, rec, savedFailure)
+		return reportFailureWithMinDuration(p, builder, savedFailure)
 	case savedFailure != nil: // new schedules can only fill the table
 		c.Part = TableOnly
 		c.EveryFault = false
 	}
-	rec.progress.stopAfter(c.For)
+	builder.progress.stopAfter(c.For)
 	table := &results.table
 	shrinkTimer := &shrink.TimeBudget{Limit: c.Rapid.ShrinkTime}
 
-	baseline, err := runBaseline(p, rec, c.Seed, c.faultTablePlanner(p, table))
+	baseline, err := runBaseline(p, builder, c.Seed, c.faultTablePlanner(p, table))
 	if err != nil {
 		return err
 	}
 	results.baseline = baseline
 
-	found, err := c.fillFaultTable(p, rec, baseline, table)
+	found, err := c.fillFaultTable(p, builder, baseline, table)
 	if found == nil && err == nil {
-		found, err = c.runRandomSchedules(p, rec, baseline, shrinkTimer)
+		found, err = c.runRandomSchedules(p, builder, baseline, shrinkTimer)
 	} else {
-		c.skipRandomSchedules(p, rec, baseline)
+		c.skipRandomSchedules(p, builder, baseline)
 	}
 	c.WorkerPool.Close()
 	if err != nil {
 		return err
 	}
-	rec.setFaultTable(table.plan)
+	builder.setFaultTable(table.plan)
 	if savedFailure != nil {
-		return reportFailureWithMinDuration(p, rec, savedFailure)
+		return reportFailureWithMinDuration(p, builder, savedFailure)
 	}
+	// The likeliest problem of a campaign that keeps going comes before the first failure. A postponed one comes last.
 	found = cmp.Or(table.problems.likeliestFinding(), found, table.postponedFinding())
 	if found == nil {
 		return nil
 	}
+	return simplifyAndReport(p, builder, *found, results, shrinkTimer)
+}
 
-	chosen, err := chooseClearestSchedule(p, rec, *found, baseline.histories, table)
+// simplifyAndReport chooses the clearest schedule for a finding, shrinks it, and puts the failure into the report.
+func simplifyAndReport(p *schedulePlayer, builder *reportBuilder, found finding, results *stepResults, shrinkTimer *shrink.TimeBudget) error {
+	baseline := results.baseline
+	chosen, err := chooseClearestSchedule(p, builder, found, baseline.histories, &results.table)
 	if err != nil {
-		return reportFailureDespiteError(p, rec, chosen.failure(p.world), err)
+		return reportFailureDespiteError(p, builder, chosen.failure(p.world), err)
 	}
 	failure, err := shrinkFinding(p, chosen, baseline.histories, shrinkTimer)
 	if err != nil {
-		return reportFailureDespiteError(p, rec, failure, err)
+		return reportFailureDespiteError(p, builder, failure, err)
 	}
-	return reportFailureWithMinDuration(p, rec, failure)
+	return reportFailureWithMinDuration(p, builder, failure)
 }
 
-// finishReport explains the failure, lists what was left out, and concludes. cut is nil unless the campaign was interrupted.
-func (c Campaign) finishReport(p *schedulePlayer, rec *reportBuilder, results *campaignStepResults, cut *halt.Error) *Report {
-	report := rec.report
+// finishReport explains the failure, lists what was left out, and concludes. interruption is nil unless the campaign was interrupted.
+func (c Campaign) finishReport(p *schedulePlayer, builder *reportBuilder, results *stepResults, interruption *halt.Error) *Report {
+	report := builder.report
 	table := &results.table
-	if cut != nil {
-		rec.setFaultTable(table.plan)
-		rec.markInterrupted(cut, table.postponedFinding())
+	if interruption != nil {
+		builder.setFaultTable(table.plan)
+		builder.markInterrupted(interruption, table.postponedFinding())
 	}
-	report.excuse()
+	report.excuseUnservedRequests()
 	if f := report.Failure; f != nil {
 		failureExplainer{player: p, baseline: results.baseline.histories, plan: table.plan}.explain(f)
 		f.KeptGoing = c.KeepGoing
-		f.Others = problemsBesideFailure(f, table, rec.clientSettings, c.Tally, p.allowedFaults())
+		f.Others = problemsBesideFailure(f, table, builder.clientSettings, c.Tally, p.allowedFaults())
 	} else if p.runner.Doubts != nil {
 		report.Doubts = p.runner.Doubts()
 	}

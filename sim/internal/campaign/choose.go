@@ -16,36 +16,46 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file replaces the schedule that has found a failure by one that convinces more, if that breaks the same property: for example
+// a short outage instead of a final error, or a backlog of input instead of any fault. Shrinking follows, and only removes things.
+
 // chooseClearestSchedule replaces the schedule of a finding by one that tells the user more, if that breaks the property too.
 //
 // A run that cannot be finished only rules out its own schedule, so the finding is valid with an error too. The error is that of
 // the last replacement tried, and says that shrinking cannot follow.
-func chooseClearestSchedule(p *schedulePlayer, rec *reportBuilder, f finding, baseline []*model.History, table *faultTable) (_ finding, err error) {
-	rec.setFinalFinding(f)
+func chooseClearestSchedule(
+	p *schedulePlayer, builder *reportBuilder, f finding, baseline []*model.History, table *faultTable,
+) (_ finding, err error) {
+	builder.setFinalFinding(f)
 	if !p.runner.Exact {
 		if s, ok := scheduleForCommitPastLogEnd(f, baseline, table.plan); ok {
 			f, _, err = useScheduleIfFailsTwice(p, f, s)
 		}
 	}
-	if s := f.schedule; s.Midnight > 0 {
+	if s := f.schedule; s.Midnight > 0 { // the failure may not need the change of the date
 		s.Midnight = 0
 		f, _, err = useScheduleIfFailsTwice(p, f, s)
 	}
-	if s, ok := scheduleForLostRecord(f, p.world, rec.tally); ok {
+	if s, ok := scheduleForLostRecord(f, p.world, builder.tally); ok {
 		f, _, err = useScheduleIfFailsTwice(p, f, s)
 	}
 	f = reproduceWithTransientErrors(p, f, baseline)
-	rec.setFinalFinding(f) // an interrupted campaign also needs to know what everyday faults do
+	builder.setFinalFinding(f) // an interrupted campaign also needs to know what everyday faults do
 	backlogIsWorthRuns := p.runner.Exact || !table.survivedBacklog && p.runner.ShrinkFor > 0
 	if backlogIsWorthRuns && canReplaceFaultsWithBacklog(f, p.allowedFaults()) {
-		f, err = reproduceWithOnlyBacklog(p, rec.report, f)
+		f, err = reproduceWithOnlyBacklog(p, builder.report, f)
 	}
 	if !p.runner.Exact {
-		struck := faultplan.Struck(f.result.History)
-		missed := func(fault schedule.Fault) bool { return !slices.Contains(struck, fault) }
-		f.schedule.Faults = slices.DeleteFunc(slices.Clone(f.schedule.Faults), missed)
+		f.schedule.Faults = faultsThatStruck(f)
 	}
 	return f, err
+}
+
+// faultsThatStruck returns the faults of a finding without those whose event did not come.
+func faultsThatStruck(f finding) []schedule.Fault {
+	struck := faultplan.Struck(f.result.History)
+	missed := func(fault schedule.Fault) bool { return !slices.Contains(struck, fault) }
+	return slices.DeleteFunc(slices.Clone(f.schedule.Faults), missed)
 }
 
 // useScheduleIfFailsTwice returns f with the schedule s, if that breaks the property twice: one that fails only by luck would not replay.
@@ -105,7 +115,8 @@ func reproduceWithOnlyBacklog(p *schedulePlayer, report *Report, f finding) (fin
 	return f, err
 }
 
-// reproduceWithTransientErrors replaces a loss by final errors with one by an everyday fault, if that has the same cause.
+// reproduceWithTransientErrors is for a record that is lost after a final error, which no retry can mend. It takes a schedule with
+// transient errors instead, which are more common, if that loses a record by the same cause.
 func reproduceWithTransientErrors(p *schedulePlayer, f finding, baseline []*model.History) finding {
 	isLossOfHop := p.world.IsHop() && props.KindOf(f.property) == props.KindLost
 	if !isLossOfHop || !slices.ContainsFunc(faultplan.Struck(f.result.History), schedule.Fault.Rejects) {
@@ -114,7 +125,7 @@ func reproduceWithTransientErrors(p *schedulePlayer, f finding, baseline []*mode
 	s, res, mayLose := tryTransientErrors(p, f.schedule, f.result.History)
 	f.triedTransientErrors = true
 	f.losesOnTransientErrors = mayLose
-	causeOf := func(res *simulate.Result) string { // a client repeats only the errors that pass
+	causeOf := func(res *simulate.Result) string { // a client retries only transient errors, so these two causes are one mistake
 		return strings.Replace(failureCauseName(res, f.property, baseline), cause.GivesUp, cause.GoesOn, 1)
 	}
 	if breaksProperty(res, f.property) && causeOf(res) == causeOf(f.result) {
@@ -127,7 +138,7 @@ func reproduceWithTransientErrors(p *schedulePlayer, f finding, baseline []*mode
 // tryTransientErrors plays the [everyday.Variants] of a loss by final errors, until one loses a record too. It returns that run, or
 // nil. mayLose is also true if a run cannot be finished: the failure then stays as it is, without an offer to accept its risk.
 func tryTransientErrors(p *schedulePlayer, s schedule.Schedule, h *model.History) (_ schedule.Schedule, _ *simulate.Result, mayLose bool) {
-	limits := everyday.ReplacementFaultLimits{OutageDuration: p.world.Hop.Outage, RealClock: p.runner.waits(), Allows: p.allowedFaults().allows}
+	limits := everyday.ReplacementFaultLimits{OutageDuration: p.world.Hop.Outage, RealClock: p.runner.onRealClock(), Allows: p.allowedFaults().allows}
 	for _, variant := range everyday.ReplaceNonRetriableErrors(s, h, limits) {
 		res, err := p.play(variant)
 		if err != nil {

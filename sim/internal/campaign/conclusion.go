@@ -1,8 +1,6 @@
 package campaign
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,9 +8,11 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/baselineerrors"
 	"github.com/hopcheck/hopcheck/sim/internal/claims"
-	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 )
+
+// This file makes the conclusion of a report: its status, the answers for a hop, and the warnings.
+// facts.go collects what the status depends on.
 
 // Conclusion is how a campaign has ended, in a simulation or on real servers.
 type Conclusion struct {
@@ -33,120 +33,79 @@ type Conclusion struct {
 	Warnings []string `json:"warnings,omitempty"`
 }
 
-// Conclude returns the conclusion of a report.
+// Conclude returns the conclusion of a report. For a hop it also changes two things: c.Tally learns the report's counterexamples,
+// and the report gets the table of a pipeline. It may be called again after further runs.
 func (c Campaign) Conclude(r *Report) *Conclusion {
 	if c.Tally != nil {
-		for name, found := range r.Measured {
-			if !c.Tally.IsUnconfirmed(name) {
-				c.Tally.Broke(name, found.Witness)
-			}
-		}
+		addCounterexamples(c.Tally, r)
 	}
 	facts := c.facts(r)
-	end := new(Conclusion)
-	end.Status, end.Reason = facts.Decide()
+	conclusion := new(Conclusion)
+	conclusion.Status, conclusion.Reason = facts.Decide()
 	if c.Tally != nil {
-		c.concludeHop(end, r, facts)
+		c.concludeHop(conclusion, r, facts)
 	}
-	end.Warnings = c.warnings(end, r, facts.Shard)
-	return end
+	conclusion.Warnings = c.warnings(conclusion, r, facts.Shard)
+	return conclusion
+}
+
+// addCounterexamples tells a tally which guarantees have broken that are not claimed, except those that a replay has not confirmed.
+func addCounterexamples(tally *claims.Tally, r *Report) {
+	for name, found := range r.Measured {
+		if !tally.IsUnconfirmed(name) {
+			tally.Broke(name, found.Witness)
+		}
+	}
 }
 
 // concludeHop adds what only a hop has: to end its sinks, answers and questions, and to the report the table of a pipeline.
-func (c Campaign) concludeHop(end *Conclusion, r *Report, facts verdict.Facts) {
-	end.Errors = baselineerrors.Errors(c.Tally.Baseline...)
+func (c Campaign) concludeHop(conclusion *Conclusion, r *Report, facts verdict.Facts) {
+	conclusion.Errors = baselineerrors.Errors(c.Tally.Baseline...)
 	switch {
 	case r.Failure != nil:
-		end.Holdings = c.Tally.Behaviour.Account(r.Failure.Result.History).Sinks
-	case facts.Gap() != "":
-		end.Holdings = c.Tally.Holdings()
+		conclusion.Holdings = c.Tally.Behaviour.Account(r.Failure.Result.History).Sinks
+	case facts.Gap() != "": // the runs have shown too little for answers
+		conclusion.Holdings = c.Tally.Holdings()
 	default:
-		end.Holdings = c.Tally.Holdings()
-		end.Answers = claims.WithDoubts(c.Tally.Answers(), r.Doubts)
+		conclusion.Holdings = c.Tally.Holdings()
+		conclusion.Answers = claims.WithDoubts(c.Tally.Answers(), r.Doubts)
 	}
 	if r.Failure == nil || r.Interrupted != nil {
-		end.Questions = c.Tally.Questions()
+		conclusion.Questions = c.Tally.Questions()
 	}
 	if c.Tally.Behaviour.Pipeline != nil && r.Table != nil && !facts.Shard {
 		r.Table.Flow = pipelineTable(c.Tally, c.World.WithDefaults(), r)
 	}
 }
 
-// warnings returns those of a conclusion that has all else, in the order in which they are shown.
-func (c Campaign) warnings(end *Conclusion, r *Report, isShard bool) []string {
+// warnings returns the warnings for a conclusion whose other fields are set, in the order in which they are shown.
+func (c Campaign) warnings(conclusion *Conclusion, r *Report, isShard bool) []string {
 	all := append(r.savedWarnings(), r.interruptWarnings()...)
-	if len(r.NotServed) > 0 && r.Excused == "" {
+	if len(r.NotServed) > 0 && r.Excused == "" { // otherwise the reason names these requests
 		all = append(all, r.NotServed.String())
 	}
 	for _, doubt := range r.Doubts {
-		if doubt.Witness != end.Reason {
+		if doubt.Witness != conclusion.Reason {
 			all = append(all, doubt.Witness)
 		}
 	}
-	if end.Status == verdict.Held {
-		all = append(all, claims.QuestionWarnings(end.Questions)...)
+	if conclusion.Status == verdict.Held {
+		all = append(all, claims.QuestionWarnings(conclusion.Questions)...)
 	}
-	if len(end.Answers) > 0 {
+	if len(conclusion.Answers) > 0 {
 		all = append(all, c.Tally.Warnings()...)
 	}
 	if c.Tally != nil && !isShard {
-		all = append(all, claims.UnmatchedStatements(c.Tally.Behaviour.Sinks, slices.Concat(end.Holdings, c.Tally.Holdings()))...)
+		all = append(all, claims.UnmatchedStatements(c.Tally.Behaviour.Sinks, slices.Concat(conclusion.Holdings, c.Tally.Holdings()))...)
 	}
 	all = append(all, c.World.SetupWarnings()...)
 	switch {
-	case end.Status == verdict.Broken:
+	case conclusion.Status == verdict.Broken:
 		return all
 	case isShard:
 		return append(all, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
 	}
 	return append(all, r.Table.Warnings()...)
-}
-
-// facts returns what a report shows. A replay is one run, so it need not show all that a campaign must.
-func (c Campaign) facts(r *Report) verdict.Facts {
-	f := verdict.Facts{Broken: r.Failure != nil, Schedules: r.Schedules, Shard: c.Shard.Of() > 1}
-	if r.Interrupted != nil {
-		f.Interrupted = true
-		f.InterruptedBy = r.Interrupted.By
-	}
-	mustStrikeRecord := c.Schedules != 1 && !c.validWithoutMidRecordFault
-	f.Idle = mustStrikeRecord && r.InHand != nil && r.InHand.Faults == 0
-	if c.Tally != nil {
-		f.Untestable = c.Tally.WhyBlocked()
-		f.Unjudged = c.Tally.WhyUnjudged()
-	}
-	f.Untestable = cmp.Or(r.Excused, f.Untestable)
-	if len(r.Doubts) > 0 && (c.Tally == nil || c.Tally.Behaviour.Strict) {
-		f.Unjudged = r.Doubts[0].Witness
-	}
-	if c.Replay != nil {
-		return f
-	}
-	f.Faults = r.Faults
-	f.Missed = r.Missed
-	f.Says = make(map[string]string)
-	for _, s := range c.World.WithDefaults().Sometimes {
-		if r.Seen[s.Name] == 0 && !c.IsExploration {
-			f.Unseen = append(f.Unseen, s.Name)
-			f.Says[s.Name] = s.Says
-		}
-	}
-	if c.Tally != nil {
-		f.Unjudged = cmp.Or(f.Unjudged, c.Tally.WhyUnused())
-		if !f.Shard {
-			f.Unjudged = cmp.Or(f.Unjudged, c.Tally.WhyUntouched(), r.Table.Untested())
-		}
-	}
-	return f
-}
-
-// Untested returns an error if the properties of w may have held only because nothing happened: some of
-// World.Sometimes was never seen, or no fault struck although schedules had some. Conclusion has this and all else.
-func (r *Report) Untested(w scenario.World) error {
-	if gap := (Campaign{World: w}).facts(r).Gap(); gap != "" {
-		return errors.New(gap)
-	}
-	return nil
 }
 
 // ErrorLines returns Errors under a heading, each line after a newline.

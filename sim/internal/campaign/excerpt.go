@@ -13,6 +13,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/logline"
 )
 
+// This file shows a failure that has no story by a few lines of its history. Witnesses are the events that a broken property names.
+// They get the mark ">", and "..." stands for events that are left out.
+
 // Excerpt returns the events that explain what is broken, as in [Failure.Message]. A > marks those in broken.
 func Excerpt(h *model.History, broken []props.Broken) string {
 	var b strings.Builder
@@ -41,14 +44,14 @@ func writeExcerpt(b *strings.Builder, h *model.History, broken []props.Broken, c
 			e = &plain
 		}
 		line := fmt.Sprintf("%4d %8s  %s", e.Seq, e.At.Round(time.Millisecond), e.Sentence())
-		if r := []rune(line); len(r) > columns-4 { // indent and mark
-			line = string(r[:columns-7]) + "..."
+		if runes, room := []rune(line), columns-len("  > "); len(runes) > room {
+			line = string(runes[:room-len("...")]) + "..."
 		}
 		fmt.Fprintf(b, "  %s %s\n", mark, line)
 	}
 }
 
-// witnesses returns the events that show the first few of broken.
+// witnesses returns the sequence numbers of the events that show the first few of broken.
 func witnesses(broken []props.Broken) map[int64]bool {
 	all := make(map[int64]bool)
 	for _, w := range broken[:min(len(broken), shownWitnesses)] {
@@ -59,71 +62,101 @@ func witnesses(broken []props.Broken) map[int64]bool {
 	return all
 }
 
-// excerpt picks the events to show, until there is no more room: first the witnesses, then faults and the like,
-// output, commits and writes, and at last the events before these.
+// excerpt picks the events to show, the most important first, until there is no more room. It returns them in their order.
 func excerpt(events []model.Event, witness map[int64]bool, mostLines int) []*model.Event {
-	picked := make(map[int64]bool)
-	lines := 0 // at most: one for each event, and one for each gap before an event
-	pick := func(e *model.Event) {
-		if picked[e.Seq] || len(picked) == shownEvents {
-			return
-		}
-		more := 2
-		if picked[e.Seq-1] || picked[e.Seq+1] {
-			more = 1
-		}
-		if lines+more <= mostLines+1 { // the first gap is not shown
-			picked[e.Seq] = true
-			lines += more
-		}
-	}
+	p := eventPicker{events: events, mostLines: mostLines, picked: make(map[int64]bool)}
+	p.pickWitnesses(witness)
+	p.pickFaultsAndExits()
+	p.pickLastOutput()
+	p.pickLastCommitsAndWrites()
+	p.pickEventsBeforePicked()
+	var shown []*model.Event
 	for i := range events {
-		if witness[events[i].Seq] {
-			pick(&events[i])
+		if p.picked[events[i].Seq] {
+			shown = append(shown, &events[i])
 		}
 	}
-	for i := range events {
-		switch events[i].Kind {
-		case model.Crash, model.Fault, model.Pause, model.Resume, model.Stop, model.Exit,
-			model.Alert:
-			pick(&events[i])
+	slices.SortFunc(shown, func(a, b *model.Event) int { return int(a.Seq - b.Seq) })
+	return shown
+}
+
+// eventPicker chooses events for a limited number of lines.
+type eventPicker struct {
+	events    []model.Event
+	mostLines int
+	picked    map[int64]bool // by sequence number
+	lines     int            // at most: one for each event, and one for each "..." before an event
+}
+
+// pick adds an event if there is room for it.
+func (p *eventPicker) pick(e *model.Event) {
+	if p.picked[e.Seq] || len(p.picked) == shownEvents {
+		return
+	}
+	needed := 2 // with its "..."
+	if p.picked[e.Seq-1] || p.picked[e.Seq+1] {
+		needed = 1
+	}
+	if p.lines+needed <= p.mostLines+1 { // the first "..." is not shown
+		p.picked[e.Seq] = true
+		p.lines += needed
+	}
+}
+
+func (p *eventPicker) pickWitnesses(witness map[int64]bool) {
+	for i := range p.events {
+		if witness[p.events[i].Seq] {
+			p.pick(&p.events[i])
 		}
 	}
-	for i, left := len(events)-1, shownOutput; i >= 0 && left > 0; i-- {
-		if events[i].Kind == model.Note && events[i].Op == model.Print {
-			pick(&events[i])
+}
+
+func (p *eventPicker) pickFaultsAndExits() {
+	for i := range p.events {
+		switch p.events[i].Kind {
+		case model.Crash, model.Fault, model.Pause, model.Resume, model.Stop, model.Exit, model.Alert:
+			p.pick(&p.events[i])
+		}
+	}
+}
+
+// pickLastOutput picks the last lines that the program has printed.
+func (p *eventPicker) pickLastOutput() {
+	for i, left := len(p.events)-1, shownOutput; i >= 0 && left > 0; i-- {
+		if e := &p.events[i]; e.Kind == model.Note && e.Op == model.Print {
+			p.pick(e)
 			left--
 		}
 	}
-	for i := len(events) - 1; i >= 0; i-- {
-		if e := &events[i]; e.Proc != engine.Feeder && schedule.Decides(e.Kind, e.Op) {
-			pick(e)
-		}
-	}
-	var before []*model.Event // only those that help: see telling
-	for i := range events {
-		e := &events[i]
-		if picked[e.Seq] && e.Kind != model.Observe {
-			for _, b := range before[max(0, len(before)-shownBefore):] {
-				pick(b)
-			}
-		}
-		if telling(e) {
-			before = append(before, e)
-		}
-	}
-	var out []*model.Event
-	for i := range events {
-		if picked[events[i].Seq] {
-			out = append(out, &events[i])
-		}
-	}
-	slices.SortFunc(out, func(a, b *model.Event) int { return int(a.Seq - b.Seq) })
-	return out
 }
 
-// telling reports whether an event may help to understand others. Heartbeats and polls without records do not.
-func telling(e *model.Event) bool {
+// pickLastCommitsAndWrites leaves out those of the feeder, which is the test's producer of input.
+func (p *eventPicker) pickLastCommitsAndWrites() {
+	for i := len(p.events) - 1; i >= 0; i-- {
+		if e := &p.events[i]; e.Proc != engine.Feeder && schedule.Decides(e.Kind, e.Op) {
+			p.pick(e)
+		}
+	}
+}
+
+// pickEventsBeforePicked picks a few informative events before each picked one.
+func (p *eventPicker) pickEventsBeforePicked() {
+	var informative []*model.Event
+	for i := range p.events {
+		e := &p.events[i]
+		if p.picked[e.Seq] && e.Kind != model.Observe {
+			for _, earlier := range informative[max(0, len(informative)-shownBefore):] {
+				p.pick(earlier)
+			}
+		}
+		if isInformative(e) {
+			informative = append(informative, e)
+		}
+	}
+}
+
+// isInformative reports whether an event may help to understand others. Heartbeats and polls without records do not.
+func isInformative(e *model.Event) bool {
 	switch {
 	case e.Op == "Fetch":
 		return e.Kind == model.Reply && slices.ContainsFunc(e.Parts, func(p model.Part) bool {

@@ -8,7 +8,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// tellCausesApart plays one more run for a failure whose history fits two causes, or returns nil.
+// This file plays an experiment: one more run, whose fault makes two possible causes of a failure behave differently.
+// For example, a late response to Produce shows whether the program waits for it before it commits.
+
+// tellCausesApart returns the history of the experiment for a failure, or nil if it needs none or none can be played.
 func (e failureExplainer) tellCausesApart(f *Failure, baseline []*model.History) *model.History {
 	if f.Story == nil || f.Story.Cause == nil {
 		return nil
@@ -30,7 +33,7 @@ func (e failureExplainer) tellCausesApart(f *Failure, baseline []*model.History)
 // scheduleWithLateResponse shows whether the program waits for its Produce. A simulation does not need it, because its stacks show
 // who waits for a request.
 func (e failureExplainer) scheduleWithLateResponse(f *Failure, baseline []*model.History) (_ schedule.Schedule, needed bool) {
-	if f.Story.Cause.Or == nil || e.player.runner.Exact {
+	if hasSecondCause := f.Story.Cause.Or != nil; !hasSecondCause || e.player.runner.Exact {
 		return schedule.Schedule{}, false
 	}
 	proc, topic := cause.ProduceToDelay(f.Result.History, f.Broken[0], baseline)

@@ -14,6 +14,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/story"
 )
 
+// This file gives the failure of a hop its story: what happened to one record, the likely cause in the program, and the cure.
+// Package story writes that from histories. This file gets them, and plays further runs where they are needed.
+
 // failureExplainer tells the story of a failure, by comparing its run with runs without faults.
 type failureExplainer struct {
 	player   *schedulePlayer
@@ -28,13 +31,14 @@ func (e failureExplainer) explain(f *Failure) {
 	}
 	h := f.Result.History
 	runner := e.player.runner
-	if _, ofHop := props.DeliveryIn(h); !ofHop {
+	if _, isHop := props.DeliveryIn(h); !isHop {
 		return
 	}
 	baseline := e.baselineFor(f.Schedule)
 	f.Broken = cause.StuckFirst(h, f.Broken)
 	f.Story = e.explainViolation(f.Schedule, h, f.Broken[0], baseline)
 	e.checkIfAcceptingRiskHelps(f)
+	// Each of the next two steps adds evidence, so the story is told again.
 	if experiment := e.tellCausesApart(f, baseline); experiment != nil {
 		baseline = append(baseline, experiment)
 		f.Story = e.explainViolation(f.Schedule, h, f.Broken[0], baseline)
@@ -65,7 +69,8 @@ func (e failureExplainer) baselineFor(s schedule.Schedule) (all []*model.History
 	return all
 }
 
-// checkIfAcceptingRiskHelps finds out whether to accept final errors would only lead to the next failure.
+// checkIfAcceptingRiskHelps finds out whether a loss by final errors also happens with transient ones, and notes that in f.
+// If so, the user is not offered to accept the risk of final errors: that would only lead to the next failure.
 func (e failureExplainer) checkIfAcceptingRiskHelps(f *Failure) {
 	if f.triedTransientErrors || f.NotShrunk || !f.lostByRejection() {
 		return
@@ -77,17 +82,17 @@ func (e failureExplainer) checkIfAcceptingRiskHelps(f *Failure) {
 	}
 }
 
-// explainViolation is [story.Tell] for a run of s. It takes back that a program gives up or goes on after errors, if the table shows that
-// it does so only at a shutdown.
+// explainViolation is [story.Tell] for a run of s, corrected by the table. One run may not show whether a program mishandles all
+// errors, or only the cancelled context of a shutdown. If it survives errors in the table, the cause is the shutdown.
 func (e failureExplainer) explainViolation(s schedule.Schedule, h *model.History, b props.Broken, baseline []*model.History) *story.Story {
-	told := story.Tell(h, b, baseline...)
-	if told == nil || told.Cause == nil || e.plan == nil {
-		return told
+	explained := story.Tell(h, b, baseline...)
+	if explained == nil || explained.Cause == nil || e.plan == nil {
+		return explained
 	}
-	if other := told.Cause.Or; other != nil && other.Name == cause.Cancelled && survivesErrors(e.plan.Table(), s) {
-		told.Cause = &story.Cause{Name: other.Name, Why: other.Why, Cure: cause.AtRisk(other.Name) + " " + other.Cure, Page: other.Page}
+	if other := explained.Cause.Or; other != nil && other.Name == cause.Cancelled && survivesErrors(e.plan.Table(), s) {
+		explained.Cause = &story.Cause{Name: other.Name, Why: other.Why, Cure: cause.AtRisk(other.Name) + " " + other.Cure, Page: other.Page}
 	}
-	return told
+	return explained
 }
 
 // survivesErrors reports whether the table shows that the program loses nothing at the errors of a schedule while it has no SIGTERM.
@@ -98,7 +103,7 @@ func survivesErrors(t *cover.Table, s schedule.Schedule) bool {
 	}
 	someRunHeld := false
 	for _, row := range t.Rows {
-		_, label := situation.Cut(row.Name)
+		_, label := situation.Cut(row.Name) // "" for the usual request of this kind
 		c := t.Cell(row.Name, column)
 		isSpecialCase := label != "" && label != situation.Retry
 		if isSpecialCase || c.Unplanned || c.Verdict == cover.NoSuch {

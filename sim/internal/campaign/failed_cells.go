@@ -15,6 +15,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file gives a quick answer to a user who is mending a bug. A campaign saves the cells of the table in which it has failed, and
+// the next one tries these first. A cell is saved as the way to reach it, which still fits after the program has changed.
+
 // FailedCells are the cells of the table in which an earlier campaign has failed: see Campaign.First.
 type FailedCells []faultplan.Way
 
@@ -59,8 +62,9 @@ func (c Campaign) triesFailedCellsFirst() bool {
 	return len(c.First) > 0 && !endsByTime && c.Shard.Of() <= 1
 }
 
-// retryFailedCells tries some cells in a plan of their own, and says whether they hold now. If so, their runs do not count: the
-// order of runs decides what a plan tries, and what a limit cuts off. If not, the table goes on with that plan.
+// retryFailedCells tries some cells in a plan of their own, and logs whether they hold now. If one fails, that plan becomes the
+// campaign's table. If all hold, their runs do not count, and the usual table follows as if they had not been tried: the order of runs
+// decides what a plan tries, and what a limit cuts off.
 func (f *faultTableFiller) retryFailedCells(cells FailedCells, plan *faultplan.Plan) error {
 	runsLeft := maxRealCellRetries
 	if f.player.runner.Exact {
@@ -68,8 +72,8 @@ func (f *faultTableFiller) retryFailedCells(cells FailedCells, plan *faultplan.P
 	}
 	var (
 		pending        []*faultplan.Trial
-		runsInCells    int
-		failsPostponed bool
+		runsInCells    int  // without those that have tested no cell
+		failsPostponed bool // see [isPostponed]
 	)
 	for f.finding == nil && f.reportBuilder.schedulesLeft() > 0 {
 		next := plan.NextOn(cells, pending, min(runsLeft, f.player.maxConcurrentRuns()))

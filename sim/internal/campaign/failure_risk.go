@@ -11,8 +11,11 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file finds the risk of a failure: the name that a user can add to Without, if the program need not survive such a fault.
+// The text of the failure then offers that.
+
 // Risk returns one of [scenario.Risks] if the failure needs a fault that some programs accept on purpose, and sentences that
-// explain it. Otherwise both are "".
+// explain it. Otherwise both are "". If several risks fit, it returns the first one below.
 func (f *Failure) Risk() (name, why string) {
 	if acks := weakAcks(f.Result.History); acks != "" {
 		return scenario.LeaderRisk, "The producer has " + acks + ", so a write is lost if its leader fails before the followers have it. Set acks=all."
@@ -23,17 +26,17 @@ func (f *Failure) Risk() (name, why string) {
 	if f.Schedule.Midnight > 0 {
 		return scenario.MidnightRisk, "An hour and a day ended while the program was down. Take the date in a name from the record, and not from the clock."
 	}
-	if why := f.keptReadOnly(); why != "" {
+	if why := f.whyStuckOnReadOnly(); why != "" {
 		return schedule.ReadOnly, why
 	}
 	if slices.ContainsFunc(f.Schedule.Faults, func(f schedule.Fault) bool { return f.At.AtStart() }) {
 		return scenario.StartRisk, "A server was away while the program started."
 	}
-	if !f.atAnyLength && hasDowntime(f.Schedule) {
+	if !f.failsAtAnyDuration && hasDowntime(f.Schedule) {
 		return scenario.Downtime, "The program stayed down. A marker, a lease or a transaction may have expired meanwhile."
 	}
 	// A final error may only have caused a restart, and then any restart loses the record.
-	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)
+	byError := f.mayBeCausedByErrorHandling()
 	if byError && f.lostByRejection() && !f.losesOnTransientErrors {
 		return scenario.RejectionRisk, "A request got a final error. Stop before the commit, or write a dead letter."
 	}
@@ -49,11 +52,21 @@ func (f *Failure) Risk() (name, why string) {
 	return "", ""
 }
 
+// mayBeCausedByErrorHandling reports whether the cause is unknown, or is how the program treats the error of a write.
+func (f *Failure) mayBeCausedByErrorHandling() bool {
+	if f.Story == nil || f.Story.Cause == nil {
+		return true
+	}
+	return slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)
+}
+
 // RiskBesideCure is [Failure.Risk] for the lines below a story. why ends with a newline, and is "" if the cure of the cause says as much.
 func (f *Failure) RiskBesideCure() (name, why string) {
 	name, why = f.Risk()
 	noCureTellsIt := slices.Contains([]string{schedule.ReadOnly, schedule.PartialBatch, scenario.MidnightRisk}, name)
-	if told := f.story(); name == "" || told != nil && told.Cause != nil && !noCureTellsIt {
+	story := f.story()
+	hasCure := story != nil && story.Cause != nil
+	if name == "" || hasCure && !noCureTellsIt {
 		return name, ""
 	}
 	return name, why + "\n"
@@ -67,21 +80,23 @@ func (f *Failure) Advice(paste func([]props.Correction) string) string {
 	return claims.Advice(f.Broken[0], paste)
 }
 
+// lostByRejection reports whether a record was lost in a run with a final error, which no retry can mend.
 func (f *Failure) lostByRejection() bool {
 	return slices.ContainsFunc(f.Schedule.Faults, schedule.Fault.Rejects) && props.KindOf(f.Property) == props.KindLost
 }
 
-// keptReadOnly explains a program that is stuck because it tries a read-only connection again and again, or returns "".
-func (f *Failure) keptReadOnly() (why string) {
+// whyStuckOnReadOnly explains a program that is stuck because it tries a read-only connection again and again, or returns "".
+func (f *Failure) whyStuckOnReadOnly() (why string) {
 	if props.KindOf(f.Property) != props.KindStuck {
 		return ""
 	}
 	h := f.Result.History
-	healed := false
-	if !slices.ContainsFunc(h.Events(), func(e model.Event) bool {
+	healed := false // the faults have ended
+	failsAfterFaults := slices.ContainsFunc(h.Events(), func(e model.Event) bool {
 		healed = healed || e.Kind == model.Heal
 		return healed && e.Err == schedule.ReadOnly
-	}) {
+	})
+	if !failsAfterFaults {
 		return ""
 	}
 	why = "The program keeps using the read-only connection. Close it at this error, or exit."
@@ -89,32 +104,6 @@ func (f *Failure) keptReadOnly() (why string) {
 		why += " If its pool replaces connections after a longer time than the test has waited, it stands still until then."
 	}
 	return why
-}
-
-const leavesLastRecords = "The program flushes only by size, so it leaves its last records waiting. Flush by a timer too."
-
-// isPostponed reports whether the failure of a run counts only if there is no other. It has one known cause, and would hide further
-// mistakes.
-func isPostponed(s schedule.Schedule, h *model.History) bool {
-	return s.Input == schedule.PartialBatch || weakAcks(h) != ""
-}
-
-// Postponed reports whether any other failure would be reported instead: this one is only due to the setting acks, or to a batch
-// that is not full.
-func (f *Failure) Postponed() bool {
-	return f.Result != nil && isPostponed(f.Schedule, f.Result.History)
-}
-
-// weakAcks returns the setting of a write that a failing leader has acknowledged in a run: "acks=1", "acks=0" or "".
-func weakAcks(h *model.History) string {
-	for _, s := range schedule.Strikes(h) {
-		for i := range h.Events() {
-			if e := &h.Events()[i]; s.Fault.Verb == scenario.LeaderRisk && schedule.PointOf(e) == s.At && e.Acks() != "all" {
-				return "acks=" + e.Acks()
-			}
-		}
-	}
-	return ""
 }
 
 func hasDowntime(s schedule.Schedule) bool {

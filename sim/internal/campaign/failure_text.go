@@ -16,6 +16,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 )
 
+// This file words the parts of a failure. Failure.Message joins them, and test_verdict.go hands them to the screen of a Go test.
+// A witness is the sentence with which a broken property says what it has seen, such as which record is lost.
+
 // How much of a failure is shown: about one screen.
 const (
 	shownWitnesses = 3
@@ -35,7 +38,7 @@ func (f *Failure) Message(replay string) string {
 	var b strings.Builder
 	b.WriteString(f.seen() + f.verdict())
 	writeSinks(&b, f.Result.History, f.Broken)
-	if f.Table != nil && len(f.Found.Faults) > 0 {
+	if tableHasBegun := f.Table != nil && len(f.Found.Faults) > 0; tableHasBegun {
 		b.WriteString("\n" + f.Table.Text(columns))
 	}
 	offer := f.offer()
@@ -45,6 +48,7 @@ func (f *Failure) Message(replay string) string {
 	return b.String()
 }
 
+// keepGoingInGo is the flag that makes a Go test list all problems.
 const keepGoingInGo = "-hopcheck.keep-going (--keep-going for simrun run)"
 
 // Each text of the following methods ends with a newline, or is "".
@@ -62,8 +66,12 @@ func (f *Failure) seen() string {
 	return b.String()
 }
 
+// verdict names the broken property, and others that the same run breaks.
 func (f *Failure) verdict() string {
-	word := map[bool]string{true: "broken", false: "unstable"}[f.Repeats]
+	word := "broken"
+	if !f.Repeats {
+		word = "unstable"
+	}
 	text := fmt.Sprintf("%s: %s. This must hold: %s\n", word, f.Property, model.Printable(f.Says))
 	for _, name := range Verdict(f.Result.Broken) {
 		if name != f.Property {
@@ -112,7 +120,7 @@ func (f *Failure) offer() string {
 	return text
 }
 
-// story returns that of the campaign, or else what the history alone tells. It may be nil.
+// story returns the story that the campaign has found, or else what the history alone tells. It may be nil.
 func (f *Failure) story() *story.Story {
 	if f.Story == nil && len(f.Broken) > 0 {
 		return story.Tell(f.Result.History, f.Broken[0])

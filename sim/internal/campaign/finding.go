@@ -13,6 +13,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/story"
 )
 
+// This file has the finding, which the steps of a campaign pass on, and the questions that they ask about the violations of a run.
+// A violation is one [props.Broken]. A run may have several of one property, as for each lost record.
+
 // finding is a broken property on its way to a [Failure]. The steps that choose and shrink a schedule each return a simpler one.
 type finding struct {
 	property string
@@ -23,7 +26,7 @@ type finding struct {
 	// schedule is the simplest one so far, and result its run. Shrinking in a simulation leaves result as it is.
 	schedule schedule.Schedule
 	result   *simulate.Result
-	// triedTransientErrors and losesOnTransientErrors are as in [Failure].
+	// losesOnTransientErrors says that a loss by final errors also happens with transient ones. It is known if triedTransientErrors is set.
 	triedTransientErrors, losesOnTransientErrors bool
 }
 
@@ -34,7 +37,7 @@ func newFinding(s schedule.Schedule, res *simulate.Result, target string, runNum
 		return nil
 	}
 	return &finding{
-		property: leading(res.History, broken), runNumber: runNumber,
+		property: firstBrokenProperty(res.History, broken), runNumber: runNumber,
 		originalSchedule: s, originalResult: res, schedule: s, result: res,
 	}
 }
@@ -72,19 +75,20 @@ func failureCauseName(res *simulate.Result, property string, baseline []*model.H
 	if len(broken) == 0 {
 		return ""
 	}
-	if told := story.Tell(res.History, broken[0], baseline...); told != nil && told.Cause != nil {
-		return told.Cause.Name
+	if explained := story.Tell(res.History, broken[0], baseline...); explained != nil && explained.Cause != nil {
+		return explained.Cause.Name
 	}
 	return ""
 }
 
-// leading returns the property that was broken first. Properties that only the final state breaks come last.
-func leading(h *model.History, broken []props.Broken) string {
-	// The witness of stuck names both the error and the record.
+// firstBrokenProperty returns the property that was broken first. Properties that only the final state breaks come last.
+func firstBrokenProperty(h *model.History, broken []props.Broken) string {
+	// "Stuck" wins over a crash loop, because its witness names both the error and the record.
 	if slices.ContainsFunc(broken, func(b props.Broken) bool { return b.Kind() == props.KindStuck }) {
 		broken = slices.DeleteFunc(slices.Clone(broken), func(b props.Broken) bool { return b.Kind() == props.KindCrashLoop })
 	}
-	cause := func(b props.Broken) int64 {
+	// brokenAt returns the last event of a process among the witnesses. Events without a process are the final state.
+	brokenAt := func(b props.Broken) int64 {
 		last := int64(0)
 		for _, seq := range b.Seqs {
 			if e := &h.Events()[seq-1]; e.Proc != "" {
@@ -96,5 +100,5 @@ func leading(h *model.History, broken []props.Broken) string {
 		}
 		return last
 	}
-	return slices.MinFunc(broken, func(a, b props.Broken) int { return cmp.Compare(cause(a), cause(b)) }).Property
+	return slices.MinFunc(broken, func(a, b props.Broken) int { return cmp.Compare(brokenAt(a), brokenAt(b)) }).Property
 }

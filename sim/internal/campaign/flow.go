@@ -10,43 +10,47 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file makes the table of a pipeline: a test of several programs, in which one reads what another has written.
+// That table has the guarantees of each program, with a schedule for each guarantee that breaks.
+
 // pipelineTable says what each program of a pipeline guarantees, after a campaign that has a table of faults.
-func pipelineTable(t *claims.Tally, w scenario.World, r *Report) *cover.Flow {
-	broken := breakers(w, r)
+func pipelineTable(tally *claims.Tally, w scenario.World, r *Report) *cover.Flow {
+	broken := simplestBreakingSchedules(w, r)
 	if f := r.Failure; f != nil {
-		t.AddFailedRun(f.Result.History)
+		tally.AddFailedRun(f.Result.History)
 		if f.Story != nil && props.KindOf(f.Property) == props.KindStuck && f.Story.Hop != "" {
 			broken[props.KindStuck.OfHop(f.Story.Hop)] = f.Schedule
 		}
 	}
-	return t.Flow(broken, r.Table.Left > 0 || r.Interrupted != nil)
+	incomplete := r.Table.Left > 0 || r.Interrupted != nil
+	return tally.Flow(broken, incomplete)
 }
 
-// breakers returns a schedule for each property that some run has broken. A kill is first in the table, and easiest to
-// understand.
-func breakers(w scenario.World, r *Report) map[string]schedule.Schedule {
+// simplestBreakingSchedules returns for each property that some run has broken the schedule with the fewest faults. Among equals
+// the first one wins. So the table is read by columns: kills are the first, and easiest to understand.
+func simplestBreakingSchedules(w scenario.World, r *Report) map[string]schedule.Schedule {
 	all := make(map[string]schedule.Schedule)
-	note := func(property string, s schedule.Schedule) {
+	keepIfSimpler := func(property string, s schedule.Schedule) {
 		if old, known := all[property]; !known || len(s.Faults) < len(old.Faults) {
 			all[property] = s
 		}
 	}
 	if r.Failure != nil {
 		for _, b := range props.Judge(r.Failure.Result.History, slices.Concat(w.Properties, w.Measured)) {
-			note(b.Property, r.Failure.Schedule)
+			keepIfSimpler(b.Property, r.Failure.Schedule)
 		}
 	}
 	for column := range r.Table.Columns {
 		for _, row := range r.Table.Rows {
 			if c := row.Cells[column]; c.Schedule != nil {
 				for _, property := range slices.Concat(c.Broken, c.Unclaimed) {
-					note(property, *c.Schedule)
+					keepIfSimpler(property, *c.Schedule)
 				}
 			}
 		}
 	}
 	for property, c := range r.Measured {
-		note(property, c.Schedule)
+		keepIfSimpler(property, c.Schedule)
 	}
 	return all
 }

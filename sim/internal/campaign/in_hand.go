@@ -8,6 +8,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
+// This file counts the faults that struck a process while it had a record in hand: fetched, and not yet committed.
+// With real processes, timing decides that. If all faults have struck an idle program, the campaign has tested nothing.
+
 // InHand counts the faults that struck while a record was being processed: the process had fetched it, but not
 // committed it. Kills are among Faults.
 type InHand struct {
@@ -15,6 +18,7 @@ type InHand struct {
 	Kills  int `json:"kills"`
 }
 
+// countFaultsDuringProcessing adds a run to Report.InHand. Only a hop with real processes has that.
 func (r *reportBuilder) countFaultsDuringProcessing(h *model.History) {
 	if r.report.InHand != nil {
 		r.report.InHand.add(h, &r.tally.Behaviour.Delivery)
@@ -29,34 +33,38 @@ func (n *InHand) count(fault *model.Event) {
 	}
 }
 
-// add counts the faults of a run that struck a process between the Fetch of a record and its commit.
+// add counts the faults of a run. What "in hand" means depends on the kind of program.
 func (n *InHand) add(h *model.History, d *props.Delivery) {
-	if d.Pipeline != nil {
+	switch inputIsRequests := d.Request != ""; {
+	case d.Pipeline != nil:
 		n.addPipeline(h)
-		return
-	}
-	if d.Request != "" {
+	case inputIsRequests:
 		n.addRequests(h)
-		return
+	default:
+		n.addConsumer(h, d)
 	}
+}
+
+// addConsumer counts the faults that struck a process between the Fetch of a record and its commit.
+func (n *InHand) addConsumer(h *model.History, d *props.Delivery) {
 	type place struct {
 		by        model.Incarnation
 		partition int32
 	}
-	next := make(map[place]int64)
+	fetchedUpTo := make(map[place]int64) // the offset after the last fetched record
 	view := model.NewView()
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		view.Apply(e)
 		for _, p := range e.Parts {
 			if e.Kind == model.Reply && e.Op == "Fetch" && p.Topic == d.Topic && len(p.Records) > 0 {
-				next[place{e.Incarnation(), p.Partition}] = p.Records[len(p.Records)-1].Offset + 1
+				fetchedUpTo[place{e.Incarnation(), p.Partition}] = p.Records[len(p.Records)-1].Offset + 1
 			}
 		}
 		if !e.Kind.Injected() {
 			continue
 		}
-		for at, offset := range next {
+		for at, offset := range fetchedUpTo {
 			if at.by == e.Incarnation() && view.Committed(d.Group, d.Topic, at.partition) < offset {
 				n.count(e)
 				break
@@ -65,9 +73,10 @@ func (n *InHand) add(h *model.History, d *props.Delivery) {
 	}
 }
 
-// addRequests counts the faults that struck while a request waited for its answer or its record.
+// addRequests is for a service whose input is requests. It counts the faults that struck while a request waited for its answer or its
+// record. The history notes "ask" when the test sends a request, and "answer" when that has ended.
 func (n *InHand) addRequests(h *model.History) {
-	var rest engine.Rest
+	var rest engine.Rest // knows whether some request still lacks its record
 	open := make(map[model.Incarnation]int)
 	for i := range h.Events() {
 		e := &h.Events()[i]
@@ -90,10 +99,11 @@ func (n *InHand) addPipeline(h *model.History) {
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		fetched[e.Incarnation()] = uncommittedAfter(e, fetched[e.Incarnation()])
+		isCommit := e.Op == "OffsetCommit" || e.Op == "EndTxn" && e.Note == "commit"
 		switch {
 		case slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 }):
 			busy[e.Incarnation()] = true
-		case e.Kind == model.Reply && (e.Op == "OffsetCommit" || e.Op == "EndTxn" && e.Note == "commit") && e.Outcome == model.Done:
+		case e.Kind == model.Reply && isCommit && e.Outcome == model.Done:
 			busy[e.Incarnation()] = len(fetched[e.Incarnation()]) > 0
 		case e.Kind.Injected() && busy[e.Incarnation()]:
 			n.count(e)

@@ -5,9 +5,12 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
+// This file completes the report of a campaign that ends early, as by Ctrl-C or a time limit. No further run is possible then,
+// so a failure is reported as far as it is known.
+
 // markInterrupted completes the failure of the report without another run. fallback counts if no other run has failed. It may be nil.
-func (r *reportBuilder) markInterrupted(cut *halt.Error, fallback *finding) {
-	r.report.Interrupted = cut
+func (r *reportBuilder) markInterrupted(interruption *halt.Error, fallback *finding) {
+	r.report.Interrupted = interruption
 	if r.report.Failure == nil && fallback != nil {
 		r.setFinding(*fallback)
 	}
@@ -16,7 +19,7 @@ func (r *reportBuilder) markInterrupted(cut *halt.Error, fallback *finding) {
 		r.setFailure(r.savedScheduleFailure)
 	case r.unshrunkFinding != nil:
 		r.setFailure(r.unshrunkFinding.unshrunkFailure(*r.world, r.runner.Exact))
-	case r.report.Failure != nil:
+	case r.report.Failure != nil: // it was complete before the interruption
 		r.report.Failure.Table = r.report.Table
 	}
 }
@@ -36,9 +39,9 @@ func (f finding) unshrunkFailure(w scenario.World, withDigest bool) *Failure {
 // finalReport ends a search or an exploration with its failure, which may be nil, or with its error. An interruption is no error:
 // it goes into the report.
 func (r *reportBuilder) finalReport(f *Failure, err error) (*Report, error) {
-	switch cut := halt.In(err); {
-	case cut != nil:
-		r.markInterrupted(cut, nil)
+	switch interruption := halt.In(err); {
+	case interruption != nil:
+		r.markInterrupted(interruption, nil)
 	case err != nil:
 		return nil, err
 	case f != nil:

@@ -2,7 +2,6 @@ package campaign
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -16,30 +15,39 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// addOmissions puts all that a campaign has not tested into the bounds of its report. tally is nil unless it tests a hop.
+// This file lists what a campaign has not tested, and why. Each such omission goes into Report.Bounds, which the verdict shows
+// below "held". For example, a kind of fault may need a setting, or be impossible in this mode.
+
+// addOmissions puts all that a campaign has not tested into the bounds of its report, with other limits of its verdict.
+// tally is nil unless it tests a hop.
 func addOmissions(report *Report, allowed allowedFaults, table *faultTable, tally *claims.Tally) {
-	b := &report.Bounds
+	bounds := &report.Bounds
 	plan := table.plan
 	for _, risk := range allowed.world.Without {
-		b.Omit(cover.Omission{What: risk, Kind: cover.AcceptedRisk})
+		bounds.Omit(cover.Omission{What: risk, Kind: cover.AcceptedRisk})
 	}
 	if tally != nil && report.Failure == nil {
-		b.Join(cover.Bounds{NotProtected: tally.Behaviour.Protection.Unprotected, ProtectionUnknown: tally.Behaviour.Protection.Unknown})
+		bounds.Join(cover.Bounds{NotProtected: tally.Behaviour.Protection.Unprotected, ProtectionUnknown: tally.Behaviour.Protection.Unknown})
 	}
 	if timing := allowed.world.Hop.Timing; timing.IsSlow() {
-		b.Join(cover.Bounds{Flushes: cover.Flushes{Says: timing.String(), PeriodS: timing.Period.Seconds(), Batch: timing.Batch}})
+		bounds.Join(cover.Bounds{Flushes: cover.Flushes{Says: timing.String(), PeriodS: timing.Period.Seconds(), Batch: timing.Batch}})
 	}
-	b.Join(cover.Bounds{HealthChecks: allowed.world.Hop.Health.Describe()})
+	bounds.Join(cover.Bounds{HealthChecks: allowed.world.Hop.Health.Describe()})
 	if plan == nil {
 		return
 	}
-	b.Omit(plan.OmittedLongFaults()...)
-	b.Omit(omittedDowntime(allowed, plan)...)
-	if tally == nil {
-		return
+	bounds.Omit(plan.OmittedLongFaults()...)
+	bounds.Omit(omittedDowntime(allowed, plan)...)
+	if tally != nil {
+		bounds.Omit(omissionsOfHop(report, allowed, table, tally)...)
 	}
-	// These ask the tables of faults and inputs, so a new row there cannot be left out in silence. A verdict keeps their order.
-	ofHop := slices.Concat(
+}
+
+// omissionsOfHop returns the omissions that only a hop has, without the risks that the user accepts.
+func omissionsOfHop(report *Report, allowed allowedFaults, table *faultTable, tally *claims.Tally) []cover.Omission {
+	plan := table.plan
+	// These go through the lists of all verbs and inputs, so a new one cannot be left out in silence. The verdict keeps this order.
+	all := slices.Concat(
 		omittedRecordKinds(allowed.runner, plan, tally),
 		omittedFaultKinds(allowed.runner, plan),
 		omittedSpecialInputShapes(allowed.runner, plan, tally),
@@ -48,13 +56,13 @@ func addOmissions(report *Report, allowed allowedFaults, table *faultTable, tall
 		omittedMidnight(allowed),
 		tally.Behaviour.TimingOmissions,
 		omittedRecordFaults(allowed, table, report.Failure != nil),
-		omittedFullProducerQueue(b.Backlog, tally),
+		omittedFullProducerQueue(report.Bounds.Backlog, tally),
 	)
-	b.Omit(slices.DeleteFunc(ofHop, func(o cover.Omission) bool { return allowed.isAcceptedRisk(o.What) })...)
+	return slices.DeleteFunc(all, func(o cover.Omission) bool { return allowed.isAcceptedRisk(o.What) })
 }
 
 func omittedDowntime(allowed allowedFaults, plan *faultplan.Plan) []cover.Omission {
-	needsRequest := allowed.world.IsHop() && allowed.runner.waits() && allowed.allowsKind(scenario.Downtime)
+	needsRequest := allowed.world.IsHop() && allowed.runner.onRealClock() && allowed.allowsKind(scenario.Downtime)
 	if !needsRequest || slices.Contains(plan.Verbs, scenario.Downtime) {
 		return nil
 	}
@@ -101,7 +109,7 @@ func omittedFaultKinds(runner *Runner, plan *faultplan.Plan) (all []cover.Omissi
 	return all
 }
 
-// omittedSpecialInputShapes returns those of [schedule.Situations] that the plan lacks, or has only without faults.
+// omittedSpecialInputShapes returns the flood, the quiet time and the offset gaps, if the plan lacks them or has them only without faults.
 func omittedSpecialInputShapes(runner *Runner, plan *faultplan.Plan, tally *claims.Tally) (all []cover.Omission) {
 	for _, name := range schedule.Situations() {
 		applies := name != schedule.Gaps || tally.Behaviour.Request == "" // requests have no offsets
@@ -112,7 +120,7 @@ func omittedSpecialInputShapes(runner *Runner, plan *faultplan.Plan, tally *clai
 	return all
 }
 
-// uncategorizedOmissions returns those that are neither situations nor verbs, sorted by name.
+// uncategorizedOmissions returns the runner's omissions that are neither such shapes of input nor verbs, sorted by name.
 func uncategorizedOmissions(runner *Runner) []cover.Omission {
 	listed := slices.Concat(schedule.Situations(), schedule.VerbNames())
 	all := slices.DeleteFunc(slices.Clone(runner.Omissions), func(o cover.Omission) bool { return slices.Contains(listed, o.What) })
@@ -146,34 +154,4 @@ func omittedFullProducerQueue(floodSize int, tally *claims.Tally) []cover.Omissi
 		return nil
 	}
 	return []cover.Omission{{What: "a full producer queue", Kind: cover.NotPossible, Why: "most are larger than a flood"}}
-}
-
-// withMergedOmissions returns the runner with its Omits among its Omissions. An empty reason is no omission.
-func (r Runner) withMergedOmissions() Runner {
-	for _, name := range slices.Sorted(maps.Keys(r.Omits)) {
-		o := cover.Omission{What: name, Kind: cover.NotPossible, Why: r.Omits[name]}
-		if slices.Contains(r.Inputs, name) {
-			o.Kind = cover.LivenessOnly
-		}
-		if o.Why != "" {
-			r.Omissions = append(slices.Clip(r.Omissions), o)
-		}
-	}
-	r.Omits = nil
-	return r
-}
-
-// omissionOf returns the zero value if the runner does not omit a fault or a shape of input.
-func (r Runner) omissionOf(name string) cover.Omission {
-	for _, o := range r.Omissions {
-		if o.What == name {
-			return o
-		}
-	}
-	return cover.Omission{}
-}
-
-// canDetectLossForInput reports whether the right results for a value of Schedule.Input are known.
-func (r Runner) canDetectLossForInput(inputShape string) bool {
-	return r.omissionOf(inputShape) == cover.Omission{}
 }

@@ -10,14 +10,12 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
-	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 )
 
-func describeWeakAcksLoss(res *simulate.Result) string {
-	return "the producer has " + weakAcks(res.History) + ", and a write was lost when its leader failed. Set acks=all."
-}
+// A campaign stops at its first failure. This file names further problems that are known by then without another run, such as
+// acks=1, so that the user can mend them together. It leaves out the one that is the cause of the failure itself.
 
 // problemsBesideFailure returns the problems beside a failure: those that other runs have shown, and those that the program's settings make
 // likely. tally may be nil.
@@ -29,15 +27,15 @@ func problemsBesideFailure(f *Failure, table *faultTable, settings cover.Setting
 	hasCause := func(causes ...string) bool {
 		return f.Story != nil && f.Story.Cause != nil && slices.Contains(causes, f.Story.Cause.Name)
 	}
-	weak := slices.IndexFunc(settings.Acks, func(acks string) bool { return acks != "all" })
+	weakIndex := slices.IndexFunc(settings.Acks, func(acks string) bool { return acks != "all" })
 	switch {
-	case weakAcks(f.Result.History) != "" || hasCause(cause.WeakAcks):
+	case weakAcks(f.Result.History) != "" || hasCause(cause.WeakAcks): // the failure itself shows it
 	case table.weakAcksLoss != nil:
 		all = append(all, "seen: "+describeWeakAcksLoss(table.weakAcksLoss.result))
-	case weak >= 0 && allowed.allowsKind(scenario.LeaderRisk) && !table.survivedWeakAcksLostWrite:
-		all = append(all, "likely: the producer has acks="+settings.Acks[weak]+", so a write is lost if its leader fails. Set acks=all.")
+	case weakIndex >= 0 && allowed.allowsKind(scenario.LeaderRisk) && !table.survivedWeakAcksLostWrite:
+		all = append(all, "likely: the producer has acks="+settings.Acks[weakIndex]+", so a write is lost if its leader fails. Set acks=all.")
 	}
-	if table.waitingRecords != nil && f.Schedule.Input != schedule.PartialBatch {
+	if table.partialBatchFailure != nil && f.Schedule.Input != schedule.PartialBatch {
 		all = append(all, "seen: "+leavesLastRecords)
 	}
 	if row := table.plan.CommittedFirst(); row != "" && !hasCause(cause.CommitsFirst, cause.NoWait, cause.NoFlush, cause.TooHigh) {
@@ -59,7 +57,8 @@ func (f *Failure) OthersText(columns int, keepGoing string) (text string) {
 	if text != "" {
 		text = "other problems:\n" + text
 	}
-	if f.Table != nil && f.Table.Left > 0 && len(f.Found.Faults) > 0 && !f.KeptGoing {
+	stoppedInTable := f.Table != nil && f.Table.Left > 0 && len(f.Found.Faults) > 0
+	if stoppedInTable && !f.KeptGoing {
 		text += "The test stopped at its first failure. To list all problems, add " + keepGoing + "\n"
 	}
 	return text

@@ -11,6 +11,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/story"
 )
 
+// This file fills in the picture of a run: the HTML page that package draw makes of a history.
+
 // PageOf returns the picture of a history, with the verdicts of w. Its headline is about the named property, or if
 // that is "" about the one that was broken first. If w has no name, there are no verdicts.
 func PageOf(w scenario.World, h *model.History, property string) draw.Page {
@@ -19,9 +21,9 @@ func PageOf(w scenario.World, h *model.History, property string) draw.Page {
 		p.Broken = w.Judge(h)
 		p.Properties = w.AllProperties()
 	}
-	headline := 0 // ways in which the property of the headline is broken
+	headlineCount := 0 // how many of p.Broken are of the headline's property. They are sorted to the front
 	if len(p.Broken) > 0 {
-		property = cmp.Or(property, leading(h, p.Broken))
+		property = cmp.Or(property, firstBrokenProperty(h, p.Broken))
 		rank := func(b props.Broken) int {
 			if b.Property == property {
 				return 0
@@ -29,12 +31,12 @@ func PageOf(w scenario.World, h *model.History, property string) draw.Page {
 			return 1
 		}
 		slices.SortStableFunc(p.Broken, func(a, b props.Broken) int { return rank(a) - rank(b) })
-		for headline < len(p.Broken) && rank(p.Broken[headline]) == 0 {
-			headline++
+		for headlineCount < len(p.Broken) && rank(p.Broken[headlineCount]) == 0 {
+			headlineCount++
 		}
-		p.Told = story.Tell(h, p.Broken[0])
+		p.Told = story.Tell(h, p.Broken[0]) // the story in words
 	}
-	p.Story = excerpt(h.Events(), witnesses(p.Broken[:headline]), shownHistory)
+	p.Story = excerpt(h.Events(), witnesses(p.Broken[:headlineCount]), shownHistory) // the events to show if there is no story in words
 	return p
 }
 

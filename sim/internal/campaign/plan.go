@@ -13,6 +13,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
+// This file connects a campaign to package faultplan, which chooses the schedules of the fault table. A plan gets the allowed faults,
+// learns the requests from runs without faults, and then gets the outcome of each of its runs.
+
 // faultTablePlanner returns a function that plans the table from a run without faults, or nil if the campaign has no table.
 func (c Campaign) faultTablePlanner(p *schedulePlayer, table *faultTable) func(schedule.Schedule, *simulate.Result) {
 	if c.Part == DrawsOnly {
@@ -31,7 +34,7 @@ func (c Campaign) newPlan(allowed allowedFaults, records *refusalRecordChooser, 
 	w := allowed.world
 	runner := allowed.runner
 	isStrict := c.Tally != nil && c.Tally.Behaviour.Strict
-	knowsShapes := slices.Contains(runner.Inputs, schedule.Bursts)
+	knowsShapes := slices.Contains(runner.Inputs, schedule.Bursts) // such a runner can also pause the input, for a lull
 	o := faultplan.Options{
 		Verbs:         allowed.faultKindsForTable(serverCanCrash),
 		Changes:       w.Changes,
@@ -69,8 +72,8 @@ func outcomeForPlan(res *simulate.Result, w scenario.World, tally *claims.Tally)
 	}
 	if tally != nil {
 		o.Records = tally.Behaviour.CachedReview(h).Records
-	} else if d := w.Hop.Judge; d != nil {
-		o.Records = d.CachedReview(h).Records
+	} else if judge := w.Hop.Judge; judge != nil {
+		o.Records = judge.CachedReview(h).Records
 	}
 	return o
 }

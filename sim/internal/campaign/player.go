@@ -10,10 +10,13 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file is how each step plays schedules: one at a time with play, or several at once with playTrials.
+// A trial is a schedule that the plan of the table has asked for.
+
 // schedulePlayer plays the schedules of one world by a [Runner], and tells the user what goes on. It keeps nothing of a run.
 type schedulePlayer struct {
 	world       scenario.World // with its defaults
-	runner      Runner         // without Omits
+	runner      Runner         // its deprecated Omits are among its Omissions
 	mutantName  string
 	logf        func(format string, args ...any)
 	logSchedule func(schedule.Schedule)

@@ -14,6 +14,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
+// This file is for a campaign that keeps going after a failure. One mistake in a program usually fails in many cells, so the failed
+// runs are grouped into problems, by their cause. Each problem is shown by its likeliest run: the one whose fault is most common in production.
+
 // problemList groups the failed runs of a table by their cause. The zero value is ready to use.
 type problemList struct {
 	occurrences      []problemOccurrence         // the likeliest first
@@ -52,54 +55,65 @@ func isConsequenceOf(property, other string) bool {
 }
 
 // add takes the occurrences of a run that counts for some cells. It returns all problems so far, the likeliest first.
-func (l *problemList) add(occurrences []problemOccurrence, runNumber int, cells []faultplan.Cell) (problems []Problem) {
-	for _, one := range occurrences {
-		one.runNumber = runNumber
+func (l *problemList) add(occurrences []problemOccurrence, runNumber int, cells []faultplan.Cell) []Problem {
+	for _, occurrence := range occurrences {
+		occurrence.runNumber = runNumber
 		for _, c := range cells {
-			one.Cells = append(one.Cells, CellName(c))
+			occurrence.Cells = append(occurrence.Cells, CellName(c))
 		}
-		l.occurrences = append(l.occurrences, one)
+		l.occurrences = append(l.occurrences, occurrence)
 	}
 	slices.SortStableFunc(l.occurrences, func(a, b problemOccurrence) int {
 		return slices.Compare(faultplan.Rarity(a.Schedule), faultplan.Rarity(b.Schedule))
 	})
+	return l.groupIntoProblems()
+}
+
+// groupIntoProblems merges each occurrence into the first one of the same problem. It frees the results of the merged ones.
+func (l *problemList) groupIntoProblems() (problems []Problem) {
 	indexByKey := make(map[string]int)
-	for i, one := range l.occurrences {
-		at, known := indexByKey[one.problemKey()]
-		if one.Cause == nil && hasDowntime(one.Schedule) && !known { // it is a kill too, but may hide the cause
-			at = slices.IndexFunc(problems, func(p Problem) bool { return slices.Contains(p.Broken, one.Broken[0]) })
+	for i, occurrence := range l.occurrences {
+		at, known := indexByKey[occurrence.problemKey()]
+		// A downtime is a kill too, but may hide the cause. So it joins any problem that breaks the same property.
+		if occurrence.Cause == nil && hasDowntime(occurrence.Schedule) && !known {
+			at = slices.IndexFunc(problems, func(p Problem) bool { return slices.Contains(p.Broken, occurrence.Broken[0]) })
 			known = at >= 0
 		}
 		if known {
 			p := &problems[at]
-			p.Broken = collection.AppendMissing(p.Broken, one.Broken)
-			p.Cells = collection.AppendMissing(p.Cells, one.Cells)
-			p.Witnesses = collection.MergeMaps(p.Witnesses, one.Witnesses)
+			p.Broken = collection.AppendMissing(p.Broken, occurrence.Broken)
+			p.Cells = collection.AppendMissing(p.Cells, occurrence.Cells)
+			p.Witnesses = collection.MergeMaps(p.Witnesses, occurrence.Witnesses)
 			l.occurrences[i].result = nil
 			continue
 		}
-		indexByKey[one.problemKey()] = len(problems)
-		one.Cells = collection.AppendMissing(nil, one.Cells)
-		if one.result != nil {
-			one.History = one.result.History
+		indexByKey[occurrence.problemKey()] = len(problems)
+		occurrence.Cells = collection.AppendMissing(nil, occurrence.Cells) // a copy, because it may grow
+		if occurrence.result != nil {
+			occurrence.History = occurrence.result.History
 		}
-		problems = append(problems, one.Problem)
+		problems = append(problems, occurrence.Problem)
 	}
 	return problems
 }
 
 // problemOccurrencesIn returns an occurrence for each property in broken. One that has no cause and only follows from another gets none.
 func problemOccurrencesIn(
-	s schedule.Schedule, res *simulate.Result, broken []props.Broken, tell func(props.Broken) *story.Story,
+	s schedule.Schedule, res *simulate.Result, broken []props.Broken, explain func(props.Broken) *story.Story,
 ) (all []problemOccurrence) {
-	for _, name := range collection.AppendMissing([]string{leading(res.History, broken)}, Verdict(broken)) {
+	for _, name := range collection.AppendMissing([]string{firstBrokenProperty(res.History, broken)}, Verdict(broken)) {
 		b := broken[slices.IndexFunc(broken, func(b props.Broken) bool { return b.Property == name })]
-		p := Problem{Story: tell(b), Broken: []string{name}, Schedule: s, Witness: b.Witness, Witnesses: map[string]string{name: b.Witness}}
+		p := Problem{Story: explain(b), Broken: []string{name}, Schedule: s, Witness: b.Witness, Witnesses: map[string]string{name: b.Witness}}
 		if p.Story != nil {
 			p.Cause = p.Story.Cause
 		}
 		all = append(all, problemOccurrence{Problem: p, result: res})
 	}
+	return mergeConsequences(all)
+}
+
+// mergeConsequences merges each occurrence without a cause into another one of the same run from which it follows.
+func mergeConsequences(all []problemOccurrence) []problemOccurrence {
 	for i := len(all) - 1; i >= 0; i-- {
 		name := all[i].Broken[0]
 		other := slices.IndexFunc(all, func(o problemOccurrence) bool { return o.Broken[0] != name && isConsequenceOf(name, o.Broken[0]) })
@@ -112,13 +126,14 @@ func problemOccurrencesIn(
 	return all
 }
 
-// violationExplainer returns a function that explains what a run breaks, or returns nil.
+// violationExplainer returns a function that tells the story of a violation in a run. Only a hop has stories: otherwise it gives nil.
+// This may play further runs: one without faults for each new input, and one that adds the lines of code to the history.
 func (l *problemList) violationExplainer(e failureExplainer, s schedule.Schedule, res *simulate.Result) func(props.Broken) *story.Story {
-	if _, ofHop := props.DeliveryIn(res.History); !ofHop {
+	if _, isHop := props.DeliveryIn(res.History); !isHop {
 		return func(props.Broken) *story.Story { return nil }
 	}
-	without, _ := simulate.BaselineOf(s)
-	input := fmt.Sprint(without.Seed, " ", without.Input)
+	withoutFaults, _ := simulate.BaselineOf(s)
+	input := fmt.Sprint(withoutFaults.Seed, " ", withoutFaults.Input)
 	if l.baselinesByInput == nil {
 		l.baselinesByInput = make(map[string][]*model.History)
 	}
@@ -134,7 +149,7 @@ func (l *problemList) violationExplainer(e failureExplainer, s schedule.Schedule
 	}
 }
 
-// likeliestFinding returns the likeliest run of the first problem, or nil. A loss by acks=1 gives nil, since it replaces no other failure.
+// likeliestFinding returns the likeliest run of the first problem, or nil. A postponed failure gives nil: see [isPostponed].
 func (l *problemList) likeliestFinding() *finding {
 	if len(l.occurrences) == 0 || isPostponed(l.occurrences[0].Schedule, l.occurrences[0].result.History) {
 		return nil

@@ -15,6 +15,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
+// This file has the list of problems as users see it, after a campaign that keeps going. problems.go finds them.
+
 // Problem is one mistake of a program: all failures in the table that have the same cause. Failures without a known
 // cause are grouped by the property that they break.
 type Problem struct {
@@ -69,7 +71,7 @@ func (r *Report) ProblemsText(columns int, replay func(file string) string) stri
 	for i, p := range r.Problems {
 		fmt.Fprintf(&b, "\n%d. %s\n", i+1, model.Printable(p.title()))
 		field("breaks", strings.Join(p.Broken, ", "))
-		field("when", p.when(r.Table != nil && r.Table.Flow != nil))
+		field("when", p.when(r.isOfPipeline()))
 		field("seen", p.Witness)
 		if len(p.Cells) > 0 {
 			field("cells", p.cells())
@@ -91,14 +93,19 @@ func (r *Report) ProblemsText(columns int, replay func(file string) string) stri
 	return b.String()
 }
 
+// isOfPipeline reports whether the campaign has tested several programs, so that a text must name them.
+func (r *Report) isOfPipeline() bool { return r.Table != nil && r.Table.Flow != nil }
+
 func (r *Report) problemsHead() string {
-	if r.Table == nil && r.Failure != nil || r.Table != nil && r.Table.Left > 0 {
+	failedBeforeTable := r.Table == nil && r.Failure != nil
+	tableIsIncomplete := r.Table != nil && r.Table.Left > 0
+	if failedBeforeTable || tableIsIncomplete {
 		return "at least " + message.Count(len(r.Problems), "problem") + ":"
 	}
 	return message.Count(len(r.Problems), "problem") + ":"
 }
 
-// problemLists returns [Report.ProblemsText] and two shorter forms, or nil if there are no problems.
+// problemLists returns [Report.ProblemsText] and two shorter forms, or nil if there are no problems. The screen takes one that fits.
 func (r *Report) problemLists(columns int, replay func(file string) string) []string {
 	if len(r.Problems) == 0 {
 		return nil
@@ -107,11 +114,13 @@ func (r *Report) problemLists(columns int, replay func(file string) string) []st
 	short := r.problemsHead()
 	shortest := r.problemsHead()
 	for i, p := range r.Problems {
-		line := "\n" + fit.Cut(model.Printable(fmt.Sprintf("%d. %s: %s", i+1, p.title(), p.when(r.Table != nil && r.Table.Flow != nil))), columns)
+		line := "\n" + fit.Cut(model.Printable(fmt.Sprintf("%d. %s: %s", i+1, p.title(), p.when(r.isOfPipeline()))), columns)
 		short = short + line
 		shortest = shortest + line
 		if p.Cause != nil {
-			short += "\n   cure: " + strings.Join(fit.Wrap(p.Cause.Cure, max(columns-9, 9)), "\n         ")
+			const label = "   cure: "
+			lines := fit.Wrap(p.Cause.Cure, max(columns-len(label), len(label)))
+			short += "\n" + label + strings.Join(lines, "\n"+strings.Repeat(" ", len(label)))
 		}
 	}
 	const rest = "\nThe report has the picture and the replay command of each. One failure in detail:"
@@ -129,7 +138,7 @@ func (p Problem) title() string {
 	return title
 }
 
-// when says the faults. In a pipeline, it names their programs.
+// when describes the faults, as in "the test caused no fault". In a pipeline, it names their programs.
 func (p Problem) when(pipeline bool) string {
 	sentences := schedule.Sentences
 	if pipeline {
@@ -142,6 +151,7 @@ func (p Problem) when(pipeline bool) string {
 	return text
 }
 
+// cells names the first few cells of the problem.
 func (p Problem) cells() string {
 	const shown = 3
 	var names []string

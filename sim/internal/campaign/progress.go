@@ -22,11 +22,12 @@ func (n *progressNotifier) stopAfter(limit time.Duration) {
 	}
 }
 
-// notify may set report.Stopped. tally may be nil.
+// notify passes on new questions and the report, after a run. It sets report.Stopped if the callback returns false, or the time is
+// over. tally may be nil.
 func (n *progressNotifier) notify(report *Report, tally *claims.Tally) {
 	if n.onQuestion != nil && tally != nil {
 		for _, q := range tally.Questions() {
-			if !n.askedQuestions[q.Asks] && !q.Blocks { // otherwise the campaign ends now
+			if !n.askedQuestions[q.Asks] && !q.Blocks { // a blocking question ends the campaign, whose verdict then shows it
 				n.askedQuestions[q.Asks] = true
 				n.onQuestion(q)
 			}

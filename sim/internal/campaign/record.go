@@ -12,6 +12,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/recorded"
 )
 
+// This file saves real failures as test data for package story: see sim/story/testdata/failures/README.md.
+
 var recordedFailures atomic.Int64
 
 // recordFailure writes the arguments of story.Tell to the file that HOPCHECK_RECORD_FAILURE names. Later failures of the process

@@ -12,6 +12,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/recorded"
 )
 
+// This file saves judged runs as test data for package props. A run is judged against a reference: the right output, as learnt
+// from runs without faults. A lesson is one step of that learning. The file of a run has its lessons, so that a test can learn again.
+
 func init() {
 	props.RecordLesson = recordLesson
 	props.RecordRun = recordRun
@@ -26,16 +29,17 @@ func lessonsOf(r *props.Reference) []recorded.Lesson {
 	return slices.Clip(all)
 }
 
+// recordLesson notes the lessons that lead to the reference learnt, and to its general form: those of d.Reference, and this one.
 func recordLesson(d props.Delivery, tail *model.History, runs []*model.History, learnt *props.Reference) {
-	before := lessonsOf(d.Reference)
+	earlier := lessonsOf(d.Reference)
 	d.Reference = nil
-	one := recorded.Lesson{Delivery: recorded.JSON(d), Tail: recorded.Text(tail)}
+	lesson := recorded.Lesson{Delivery: recorded.JSON(d), Tail: recorded.Text(tail)}
 	for _, h := range runs {
-		one.Runs = append(one.Runs, recorded.Text(h))
+		lesson.Runs = append(lesson.Runs, recorded.Text(h))
 	}
-	lessons.LoadOrStore(string(recorded.JSON(learnt)), append(before, one))
-	one.General = true
-	lessons.LoadOrStore(string(recorded.JSON(learnt.General())), append(before, one))
+	lessons.LoadOrStore(string(recorded.JSON(learnt)), append(earlier, lesson))
+	lesson.General = true
+	lessons.LoadOrStore(string(recorded.JSON(learnt.General())), append(earlier, lesson))
 }
 
 // recordRun writes a judged run with faults to the file that HOPCHECK_RECORD names. The last one stays.

@@ -11,8 +11,11 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// mostRefused is how many records of one input get their own faults.
-const mostRefused = 120
+// This file chooses the input records whose writes the table refuses, one by one. A program may treat the error of a write
+// differently for some values, so to refuse only the first write would not be enough. Samples are the example records that a user gives.
+
+// maxRefusedRecords is how many records of one input get their own faults.
+const maxRefusedRecords = 120
 
 // refusalRecordChooser chooses the records whose writes a campaign refuses. The zero value is ready to use.
 type refusalRecordChooser struct {
@@ -24,37 +27,50 @@ type refusalRecordChooser struct {
 
 // chooseRecords returns the records for one run without faults. A simulation gets all records of its first input, and those of
 // further inputs if their values are new. Real processes get one record for each sample.
+// It also counts the records in c, so that the verdict can say how many were left out.
 func (c *refusalRecordChooser) chooseRecords(w scenario.World, s schedule.Schedule, exact bool) faultplan.Records {
 	if w.Hop.Input == nil || slices.Contains(w.Without, scenario.EachRecordRisk) {
 		return faultplan.Records{}
 	}
-	shapes := w.Hop.Input
-	d := w.Hop.Judge
-	values := shapes.Values(s)
-	distinct := distinctValues(values, shapes.FromSamples)
-	differ := len(distinct) > 1
-	first := c.wantedRefusalCount == 0
-	newValues := differ && (first || !shapes.FromSamples)
-	if !newValues && !(first && exact) {
+	input := w.Hop.Input
+	values := input.Values(s)
+	distinct := distinctValues(values, input.FromSamples)
+	valuesDiffer := len(distinct) > 1
+	isFirstInput := c.wantedRefusalCount == 0
+	hasNewValues := valuesDiffer && (isFirstInput || !input.FromSamples) // each input has the same samples
+	takesAllRecords := isFirstInput && exact
+	if !hasNewValues && !takesAllRecords {
 		return faultplan.Records{}
 	}
-	sent, _ := slices.BinarySearch(distinct, shapes.Records)
-	var numbers []int
-	for _, n := range variety.Order(values[:min(len(values), shapes.Records)], 0, mostRefused) {
+	numbers := recordNumbersToRefuse(values, distinct, input.Records, exact)
+
+	distinctInRun, _ := slices.BinarySearch(distinct, input.Records) // a run has only the first input.Records values
+	c.hasSamplesOutsideUsualInput = distinctInRun < len(distinct)
+	c.wantedRefusalCount += len(distinct)
+	if exact {
+		c.wantedRefusalCount += input.Records - distinctInRun // the records that repeat a value
+	}
+	c.plannedRefusalCount += len(numbers)
+
+	judge := w.Hop.Judge
+	mayDependOnTime := judge == nil || judge.Rest > 0 || judge.ComparesValues()
+	return faultplan.Records{Numbers: numbers, Differ: valuesDiffer, Timed: mayDependOnTime}
+}
+
+// recordNumbersToRefuse returns positions in an input of so many records, the most different record first. Unless runs are exact, it
+// returns only those among distinct.
+func recordNumbersToRefuse(values []tap.Raw, distinct []int, records int, exact bool) (numbers []int) {
+	for _, n := range variety.Order(values[:min(len(values), records)], 0, maxRefusedRecords) {
 		if exact || slices.Contains(distinct, n) {
 			numbers = append(numbers, n)
 		}
 	}
-	c.hasSamplesOutsideUsualInput = sent < len(distinct)
-	c.wantedRefusalCount += len(distinct)
 	if exact {
-		c.wantedRefusalCount += shapes.Records - sent
-		for n := len(values); n < shapes.Records && len(numbers) < mostRefused; n++ { // the samples begin again
+		for n := len(values); n < records && len(numbers) < maxRefusedRecords; n++ { // the samples begin again
 			numbers = append(numbers, n)
 		}
 	}
-	c.plannedRefusalCount += len(numbers)
-	return faultplan.Records{Numbers: numbers, Differ: differ, Timed: d == nil || d.Rest > 0 || d.ComparesValues()}
+	return numbers
 }
 
 // distinctValues returns the indexes of the records that differ from all earlier ones.

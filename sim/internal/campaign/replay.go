@@ -10,6 +10,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/story"
 )
 
+// This file is sim.Replay. A schedule records a digest, which is a hash of the history of its run. So a replay can say whether the
+// program has done exactly the same again.
+
 // Replayed is what a replay found. sim.Replayed explains the fields.
 type Replayed struct {
 	Result *simulate.Result `json:"result"`
@@ -32,6 +35,7 @@ func Replay(t *testing.T, w scenario.World, s schedule.Schedule) (*Replayed, err
 	return r, nil
 }
 
+// replayed compares a run with the digest that its schedule records.
 func replayed(res *simulate.Result, s schedule.Schedule) *Replayed {
 	return &Replayed{Result: res, Same: res.History.Digest() == s.Digest}
 }
@@ -56,7 +60,7 @@ func (r *Replayed) Failure(w scenario.World, s schedule.Schedule) *Failure {
 		return nil
 	}
 	f := &Failure{
-		Property: leading(r.Result.History, r.Result.Broken), Schedule: s, Found: s, Result: r.Result, Story: r.Story,
+		Property: firstBrokenProperty(r.Result.History, r.Result.Broken), Schedule: s, Found: s, Result: r.Result, Story: r.Story,
 		Repeats: true, // a single run cannot show the opposite
 	}
 	f.Promise = f.Property

@@ -14,6 +14,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
+// This file has the result of a campaign as data, which is also its JSON. report_builder.go fills it in.
+
 // Report is what a campaign found. It has the fields of sim.Report, which explains them. A new field goes into both types, and
 // into [Report.Merge].
 type Report struct {
@@ -95,8 +97,8 @@ type Failure struct {
 	// Deprecated: Use Property.
 	Promise string `json:"-"`
 
-	atAnyLength            bool // it also happens if its longest fault is short
-	losesOnTransientErrors bool // it also happens if its final errors are passing ones
+	failsAtAnyDuration     bool // it also happens if its longest fault is short
+	losesOnTransientErrors bool // it also happens if its final errors are transient ones
 	triedTransientErrors   bool // runs have decided losesOnTransientErrors: see [tryTransientErrors]
 }
 
@@ -122,9 +124,7 @@ func (r *Report) Merge(o *Report) {
 	collection.AddCounts(&r.Evidence, o.Evidence)
 	collection.AddCounts(&r.Walked, o.Walked)
 	for name, c := range o.Measured {
-		if r.measured(name, c) {
-			r.Measured[name] = c
-		}
+		r.offerCounterexample(name, c)
 	}
 	if r.Failure == nil {
 		r.Failure = o.Failure
@@ -136,18 +136,25 @@ func (r *Report) Merge(o *Report) {
 	r.Interrupted = cmp.Or(r.Interrupted, o.Interrupted)
 }
 
-// measured reports whether c is the first counterexample with this name, or has fewer faults than the stored one.
-//
-// One with gaps in its input comes last. Its offsets depend on the pace, so for a program that stores them it proves nothing.
-func (r *Report) measured(name string, c Counterexample) bool {
+// offerCounterexample stores c for a property if it is simpler than the one that the report has.
+func (r *Report) offerCounterexample(property string, c Counterexample) {
 	if r.Measured == nil {
 		r.Measured = make(map[string]Counterexample)
 	}
-	old, there := r.Measured[name]
-	hasGaps := c.Schedule.Input == schedule.Gaps
+	if r.wouldBeSimplerCounterexample(property, c.Schedule) {
+		r.Measured[property] = c
+	}
+}
+
+// wouldBeSimplerCounterexample reports whether a property has no counterexample yet, or one with more faults than s.
+//
+// One with gaps in its input comes last. Its offsets depend on the pace, so for a program that stores them it proves nothing.
+func (r *Report) wouldBeSimplerCounterexample(property string, s schedule.Schedule) bool {
+	old, exists := r.Measured[property]
+	hasGaps := s.Input == schedule.Gaps
 	oldHasGaps := old.Schedule.Input == schedule.Gaps
-	if there && hasGaps != oldHasGaps {
+	if exists && hasGaps != oldHasGaps {
 		return oldHasGaps
 	}
-	return !there || len(c.Schedule.Faults) < len(old.Schedule.Faults)
+	return !exists || len(s.Faults) < len(old.Schedule.Faults)
 }

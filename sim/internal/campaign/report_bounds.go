@@ -15,6 +15,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file collects the numbers that limit a verdict "held", for Report.Bounds: after how long data in a sink expires, how many
+// copies one fault has made of a record, the longest quiet time, and the largest flood.
+
 // addRunToReportedBounds adds to the bounds of a hop what a run shows of the program.
 func (r *reportBuilder) addRunToReportedBounds(s schedule.Schedule, h *model.History) {
 	b := &r.report.Bounds
@@ -46,12 +49,12 @@ func sinkTTLsIn(h *model.History, runner *Runner) (all []cover.Expiry) {
 // expiry above 24 hours, because no downtime can be that long.
 func outageSettingToOutlastTTL(seconds float64, runner *Runner) string {
 	minutes := min(int(seconds/60)+1, int(scenario.LongestOutage/time.Minute))
-	switch hasFlags := runner.With != ""; {
+	switch hasFlags := runner.With != ""; { // a command has flags, and a Go test has fields
 	case seconds > scenario.LongestOutage.Seconds():
 		return ""
 	case !hasFlags:
 		return fmt.Sprintf("%s: %d * time.Minute", message.OutageField.InGo, minutes)
-	case runner.waits():
+	case runner.onRealClock():
 		return fmt.Sprintf("%s %s %s %dm", runner.With, scenario.Downtime, message.OutageField.InExec, minutes)
 	}
 	return fmt.Sprintf("%s %dm", message.OutageField.InExec, minutes)
@@ -63,7 +66,7 @@ func soleFaultThatStruck(h *model.History) (line string, ok bool) {
 	if len(strikes) == 0 {
 		return "", false
 	}
-	line = strikes[0].Note.Note
+	line = strikes[0].Note.Note // the text of the event that notes the fault
 	return line, !slices.ContainsFunc(strikes, func(s schedule.Strike) bool { return s.Note.Note != line })
 }
 
@@ -72,14 +75,16 @@ func duplicatesIn(records []props.Fate, fault string) (copies []cover.Copies) {
 	for _, f := range records {
 		for sink, extra := range rowsBySink(f.Extra) {
 			all := rowsBySink(f.Effects)[sink]
-			if usual := all - extra; usual > 0 { // a copy has so many rows, and the last one may lack some
-				copies = append(copies, cover.Copies{Count: (all + usual - 1) / usual, Sink: sink, Fault: fault})
+			if rowsPerCopy := all - extra; rowsPerCopy > 0 {
+				count := (all + rowsPerCopy - 1) / rowsPerCopy // rounded up, because the last copy may lack some rows
+				copies = append(copies, cover.Copies{Count: count, Sink: sink, Fault: fault})
 			}
 		}
 	}
 	return copies
 }
 
+// rowsBySink counts the rows that no later write has replaced.
 func rowsBySink(effects []props.Effect) map[string]int {
 	rows := make(map[string]int)
 	for _, e := range effects {

@@ -16,11 +16,13 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file adds each run to the report. The steps of a campaign share one builder, which also says how many schedules are left.
+
 // reportBuilder keeps the report of a campaign up to date, for Campaign.Progress and for an interruption.
 type reportBuilder struct {
 	world          *scenario.World
 	runner         *Runner
-	targetProperty string // see [Campaign]
+	targetProperty string // if set, only this property counts as a failure
 	maxSchedules   int
 	progress       progressNotifier
 
@@ -62,7 +64,7 @@ func (r *reportBuilder) schedulesLeft() int {
 
 // addRunAndNoteFinding counts a run. It returns a finding if the run breaks a property that the campaign looks for.
 func (r *reportBuilder) addRunAndNoteFinding(s schedule.Schedule, res *simulate.Result) *finding {
-	s.Input = cmp.Or(res.Input, s.Input)
+	s.Input = cmp.Or(res.Input, s.Input) // the runner may have needed another shape of input
 	r.addRun(s, res)
 	found := newFinding(s, res, r.targetProperty, r.report.Schedules)
 	if found != nil {
@@ -80,9 +82,9 @@ func (r *reportBuilder) addRun(s schedule.Schedule, res *simulate.Result) {
 		r.addRunToReportedBounds(s, h)
 	}
 	r.countFaultsDuringProcessing(h)
-	if h != r.runner.Reference {
+	if isReferenceRun := h == r.runner.Reference; !isReferenceRun {
 		r.checkUnclaimedGuarantees(s, h)
-	} else if r.tally != nil { // it cannot differ from itself, but it may lack a result
+	} else if r.tally != nil { // the right output was learnt from this run, so it cannot differ, but it may lack a result
 		r.tally.AddQuestionsOf(h)
 	}
 	if breaksProperty(res, r.targetProperty) {
@@ -121,9 +123,9 @@ func (r *Report) addRunStats(w *scenario.World, res *simulate.Result) {
 // checkUnclaimedGuarantees counts a run for the guarantees that are not claimed, and for those that may remain unknown.
 func (r *reportBuilder) checkUnclaimedGuarantees(s schedule.Schedule, h *model.History) {
 	for _, p := range r.world.Measured {
-		if r.report.measured(p.Name, Counterexample{Schedule: s}) {
+		if r.report.wouldBeSimplerCounterexample(p.Name, s) { // otherwise the run need not be judged
 			if broken := props.Judge(h, []props.Property{p}); len(broken) > 0 {
-				r.report.Measured[p.Name] = Counterexample{broken[0].Witness, s}
+				r.report.offerCounterexample(p.Name, Counterexample{broken[0].Witness, s})
 			}
 		}
 	}

@@ -1,6 +1,8 @@
 package campaign
 
 import (
+	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -11,6 +13,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
+
+// This file has all that a campaign knows of its mode. The runner of a simulation is at its end. Those of real processes are in cmd/live.
+// Most steps ask only Runner.Exact, which is true for a simulation.
 
 // Runner plays the schedules of a [Campaign], and says what it can do.
 type Runner struct {
@@ -62,16 +67,46 @@ type Runner struct {
 	Doubts func() []props.Broken
 }
 
-// waits reports whether the user has to wait for as long as a fault lasts.
-func (r Runner) waits() bool { return !r.Exact && !r.Jumps }
+// onRealClock reports whether the user has to wait for as long as a fault lasts.
+func (r Runner) onRealClock() bool { return !r.Exact && !r.Jumps }
+
+// withMergedOmissions returns the runner with its Omits among its Omissions. An empty reason is no omission.
+func (r Runner) withMergedOmissions() Runner {
+	for _, name := range slices.Sorted(maps.Keys(r.Omits)) {
+		o := cover.Omission{What: name, Kind: cover.NotPossible, Why: r.Omits[name]}
+		if slices.Contains(r.Inputs, name) {
+			o.Kind = cover.LivenessOnly
+		}
+		if o.Why != "" {
+			r.Omissions = append(slices.Clip(r.Omissions), o)
+		}
+	}
+	r.Omits = nil
+	return r
+}
+
+// omissionOf returns the zero value if the runner does not omit a fault or a shape of input.
+func (r Runner) omissionOf(name string) cover.Omission {
+	for _, o := range r.Omissions {
+		if o.What == name {
+			return o
+		}
+	}
+	return cover.Omission{}
+}
+
+// canDetectLossForInput reports whether the right results for a value of Schedule.Input are known.
+func (r Runner) canDetectLossForInput(inputShape string) bool {
+	return r.omissionOf(inputShape) == cover.Omission{}
+}
 
 // simulator returns the runner for virtual time.
 func simulator(t *testing.T, w scenario.World) Runner {
 	w = w.WithDefaults()
 	return Runner{
 		Exact: true, Inputs: w.Hop.InputShapes, Omissions: w.Hop.UntestedInputShapes, SQLServer: "PostgreSQL",
-		Play: func(one []schedule.Schedule) ([]*simulate.Result, error) {
-			res, err := simulate.Run(t, w, one[0])
+		Play: func(schedules []schedule.Schedule) ([]*simulate.Result, error) {
+			res, err := simulate.Run(t, w, schedules[0]) // AtOnce is 1
 			return []*simulate.Result{res}, err
 		},
 		Locate: func(f *Failure, baseline []*model.History) { locate(t, w, f, baseline) },

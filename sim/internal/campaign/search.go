@@ -7,11 +7,14 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file looks for a bug near a saved schedule that no longer shows it. The program may be mended, or only have changed its timing.
+// neighbours.go finds the events to which a fault can move.
+
 // searchRuns is the budget of [Search]. A fixed program pays it for each saved schedule in every test.
 const searchRuns = 40
 
 // Search runs up to 40 schedules that are similar to s: its faults at neighbouring events, and with other seeds.
-// After an upgrade, a saved schedule may miss its bug by one event, or by the timing of its seed. check.Check searches
+// After an upgrade, a saved schedule may miss its bug by one event, or by the timing of its seed. A campaign searches
 // around each saved schedule that holds with another digest than it records.
 //
 // The search is the same every time. Its errors and use of t are those of [Campaign.Run]. Its report has no Conclusion.
@@ -29,7 +32,7 @@ func searchSimilarSchedules(runner Runner, w scenario.World, s schedule.Schedule
 	s.Digest = ""
 	c := Campaign{World: w, Mutant: s.Mutant, Seed: s.Seed}
 	p := c.newPlayer(runner)
-	rec := c.newReportBuilder(p)
+	builder := c.newReportBuilder(p)
 	moved, err := faultsAtNearbyEvents(p, s)
 	if err != nil {
 		return nil, err
@@ -39,19 +42,19 @@ func searchSimilarSchedules(runner Runner, w scenario.World, s schedule.Schedule
 		if err != nil {
 			return nil, err
 		}
-		found := rec.addRunAndNoteFinding(similar, res)
+		found := builder.addRunAndNoteFinding(similar, res)
 		if found == nil {
 			continue
 		}
 		if canReplaceFaultsWithBacklog(*found, p.allowedFaults()) {
-			*found, err = reproduceWithOnlyBacklog(p, rec.report, *found)
+			*found, err = reproduceWithOnlyBacklog(p, builder.report, *found)
 			if err != nil {
-				return rec.finalReport(nil, err)
+				return builder.finalReport(nil, err)
 			}
 		}
-		return rec.finalReport(shrinkFinding(p, *found, nil, nil))
+		return builder.finalReport(shrinkFinding(p, *found, nil, nil))
 	}
-	return rec.report, nil
+	return builder.report, nil
 }
 
 // faultsAtNearbyEvents returns the neighbours of the faults of s. It finds them in a run without the last fault: a crash
@@ -81,7 +84,7 @@ func similarSchedules(s schedule.Schedule, moved [][]schedule.Fault) (all []sche
 		other := s
 		other.Seed += uint64(i) + 1
 		other.Only = nil // its numbers belong to the input of the old seed
-		if i%2 == 1 && len(moved) > 0 {
+		if takesMovedFaults := i%2 == 1 && len(moved) > 0; takesMovedFaults {
 			other.Faults = moved[i/2%len(moved)]
 		}
 		all = append(all, other)

@@ -7,6 +7,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
 
+// This file makes the result of a shard, which a merge combines with the others into one verdict. A shard does not fail for what it has
+// not seen, because another one may have. It lists that in Unseen, and the merge decides.
+
 // settings returns what all shards must agree on, or "" if it is not known yet what they test.
 func (c Campaign) settings() string {
 	if c.World.Name == "" {
@@ -23,8 +26,8 @@ func (c Campaign) settings() string {
 	return text
 }
 
-// ShardResult returns what a shard of the campaign has found, under the name of its test. Report is nil if the campaign
-// has not ended. Tally is nil, unless the caller has counted the runs of a hop itself.
+// ShardResult returns what a shard of the campaign has found, under the name of its test. report is nil if the campaign
+// has not ended. tally is nil, unless the caller has counted the runs of a hop itself.
 func (c Campaign) ShardResult(name string, report *Report, tally *claims.Tally) shard.Result {
 	r := shard.Result{
 		Name: name, Shard: c.Shard, Settings: c.settings(), Verdict: shard.Undecided, Says: "it ended without a verdict: see its log",
@@ -32,14 +35,14 @@ func (c Campaign) ShardResult(name string, report *Report, tally *claims.Tally) 
 	if report == nil {
 		return r
 	}
-	end := report.Conclusion
+	conclusion := report.Conclusion
 	c.Tally = tally
-	if end == nil || tally != nil {
-		end = c.Conclude(report)
+	if conclusion == nil || tally != nil {
+		conclusion = c.Conclude(report)
 	}
 	facts := c.facts(report)
-	r.Verdict = shard.VerdictOf(end.Status)
-	r.Says = end.Reason
+	r.Verdict = shard.VerdictOf(conclusion.Status)
+	r.Says = conclusion.Reason
 	r.Unseen = facts.Unseen
 	r.Schedules = report.Schedules
 	r.Faults = report.Faults
@@ -55,7 +58,7 @@ func (c Campaign) ShardResult(name string, report *Report, tally *claims.Tally) 
 	if report.Failure != nil {
 		r.Says = report.Failure.brief()
 	}
-	for _, a := range end.Answers {
+	for _, a := range conclusion.Answers {
 		r.Answers = append(r.Answers, shard.Answer{Claim: string(a.Claim), Verdict: a.Verdict, More: a.More})
 	}
 	return r

@@ -13,6 +13,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
+// This file makes the schedule of a finding small, so that the user sees only what the failure needs. A simulation shrinks faults and
+// input, with package shrink. Runs of real processes take seconds, so there only the faults are shrunk, for a limited time.
+
 // shrinkFinding makes the faults and the input of a schedule as small as possible. timer may be nil. If runs are not exact, it
 // returns a failure even with an error: the last run that broke the property.
 func shrinkFinding(p *schedulePlayer, f finding, baseline []*model.History, timer *shrink.TimeBudget) (*Failure, error) {
@@ -40,7 +43,7 @@ func newShrinker(p *schedulePlayer, f finding, baseline []*model.History, timer 
 	firstCause := failureCauseName(f.result, f.property, baseline)
 	mustKeepCause := firstCause == cause.Stalls || firstCause != "" && isLivenessProperty(f.property)
 	var slowProcs []string
-	if f.originalSchedule.Period > 0 {
+	if isSlowSink := f.originalSchedule.Period > 0; isSlowSink {
 		slowProcs = p.world.Procs()
 	}
 	return shrink.Shrinker{
@@ -104,7 +107,7 @@ func replayTwice(p *schedulePlayer, f finding) (*Failure, error) {
 	}
 	f.result = first
 	if !breaksProperty(first, f.property) {
-		f.result = second
+		f.result = second // the program does not repeat, and this run may show the failure
 	}
 	failure := f.failure(p.world)
 	failure.Schedule.Digest = f.result.History.Digest()

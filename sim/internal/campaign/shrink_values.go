@@ -12,6 +12,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
+// This file shrinks the contents of records that a rapid generator has made, as rapid would: a failure that needs a negative amount
+// ends with -1. The shrunk records go into the schedule, because its seed no longer gives them.
+
 // shrinkValues shrinks the records of Hop.Generator that a failure needs, and puts them into its schedule.
 func shrinkValues(shrinker shrink.Shrinker, w scenario.World, s schedule.Schedule) (schedule.Schedule, error) {
 	alreadyShrunk := len(s.Records) > 0
@@ -29,21 +32,22 @@ func shrinkValues(shrinker shrink.Shrinker, w scenario.World, s schedule.Schedul
 	return shrink.MinimizeRecordValues(shrinker, s, records)
 }
 
-// generatedRecordsIn returns the generated records that a schedule selects.
+// generatedRecordsIn returns the generator and the seed of each record that the input of a schedule still has. It makes all records
+// again, in the order in which a run does, and finds those of the input by their IDs, or by their content if they have none.
 func generatedRecordsIn(w scenario.World, s schedule.Schedule) (selected []shrink.GeneratedRecord[scenario.Input], _ error) {
 	traffic, err := w.Draw(s)
 	if err != nil {
 		return nil, err
 	}
-	ids := make(map[string]bool)
+	ids := make(map[string]bool) // has "" if some record has no ID
 	for _, in := range traffic.Inputs {
 		id, _ := w.Identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
 		ids[id] = true
 	}
-	shapes := w.Hop.Input
+	input := w.Hop.Input
 	rng := scenario.TrafficRand(s.Seed)
-	for n := range shapes.RecordsMade(s) {
-		generator := shapes.Generator(rows.ID(n))
+	for n := range input.RecordsMade(s) {
+		generator := input.Generator(rows.ID(n))
 		seed := scenario.NextRecordSeed(rng)
 		drawn := rapidcheck.Example(generator, seed)
 		same := func(in scenario.Input) bool {

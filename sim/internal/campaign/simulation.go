@@ -15,8 +15,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file is sim.Simulate, for users who write the loop of rapid.Check themselves. It has no fault table.
+
 // Simulation runs a program under the schedules that your own [rapid.Check] draws. Rapid then shrinks a failure, saves it, and
-// says how to repeat it. Its schedules are all random. check.CheckHop also aims at each write and commit, and so finds more.
+// says how to repeat it. Its schedules are all random. sim.CheckHop also aims at each write and commit, and so finds more.
 //
 // If no property breaks, the test still fails at its end if its runs have shown nothing, as when no fault has struck.
 type Simulation struct {
@@ -30,6 +32,7 @@ type Simulation struct {
 	described map[string]*failureText
 }
 
+// failureText is a failure in two parts: verdict fails the test, and details go to its log.
 type failureText struct{ verdict, details string }
 
 // Simulate plays the baseline of a world, to learn at which requests faults can strike. It fails t if that breaks a property.
@@ -40,12 +43,12 @@ func Simulate(t *testing.T, w scenario.World) *Simulation {
 	if err := p.world.CheckRisks(); err != nil {
 		t.Fatal(err)
 	}
-	rec := c.newReportBuilder(p)
-	baseline, err := runBaseline(p, rec, c.Seed, nil)
+	builder := c.newReportBuilder(p)
+	baseline, err := runBaseline(p, builder, c.Seed, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Simulation{campaign: c, player: p, reportBuilder: rec, baseline: baseline, described: make(map[string]*failureText)}
+	s := &Simulation{campaign: c, player: p, reportBuilder: builder, baseline: baseline, described: make(map[string]*failureText)}
 	if found := baseline.finding; found != nil {
 		f := s.describe(found.result, found.schedule)
 		t.Fatal(f.details + f.verdict)
@@ -57,10 +60,14 @@ func Simulate(t *testing.T, w scenario.World) *Simulation {
 // Schedules returns a generator of schedules: some faults, and the seed of the input. They shrink towards fewer faults.
 func (s *Simulation) Schedules() *rapid.Generator[schedule.Schedule] {
 	// Each try of rapid costs a run. So it gets few choices to shrink: first which faults stay, then a number for the schedule.
-	const schedules, dropOneIn = 1 << 24, 16
+	const (
+		schedules    = 1 << 24
+		dropOneIn    = 16 // a choice of 0 drops a fault, and rapid shrinks towards 0
+		faultChoices = 4  // the fifth fault shares the choice of the first
+	)
 	return rapid.Custom(func(t *rapid.T) schedule.Schedule {
 		choose := rapidcheck.Chooser{T: t}
-		var stays [4]bool
+		var stays [faultChoices]bool
 		for i := range stays {
 			stays[i] = choose.Intn("stays", dropOneIn) > 0
 		}
@@ -78,17 +85,17 @@ func (s *Simulation) Schedules() *rapid.Generator[schedule.Schedule] {
 
 // Run runs the program under a schedule, and fails t if a property breaks. Otherwise it returns the result, for
 // checks of your own.
-func (s *Simulation) Run(t rapid.TB, under schedule.Schedule) *simulate.Result {
+func (s *Simulation) Run(t rapid.TB, sched schedule.Schedule) *simulate.Result {
 	t.Helper()
-	res, err := s.player.play(under) // also for a known schedule: the test may have drawn other settings for the program
+	res, err := s.player.play(sched) // also for a known schedule: the test may have drawn other settings for the program
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.reportBuilder.addRun(under, res)
+	s.reportBuilder.addRun(sched, res)
 	if len(res.Broken) > 0 {
-		key := under.String() + res.History.Digest()
+		key := sched.String() + res.History.Digest()
 		if s.described[key] == nil {
-			s.described[key] = s.describe(res, under)
+			s.described[key] = s.describe(res, sched)
 		}
 		t.Log(s.described[key].details)
 		t.Fatal(s.described[key].verdict)
@@ -97,10 +104,10 @@ func (s *Simulation) Run(t rapid.TB, under schedule.Schedule) *simulate.Result {
 }
 
 // describe tells what a run has broken.
-func (s *Simulation) describe(res *simulate.Result, under schedule.Schedule) *failureText {
-	f := replayed(res, under).Failure(s.player.world, under)
+func (s *Simulation) describe(res *simulate.Result, sched schedule.Schedule) *failureText {
+	f := replayed(res, sched).Failure(s.player.world, sched)
 	report := Report{Failure: f}
-	report.excuse()
+	report.excuseUnservedRequests()
 	if report.Excused != "" {
 		return &failureText{verdict: fmt.Sprintf("%s: %s", verdict.NotTested, report.Excused)}
 	}

@@ -14,25 +14,30 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// This file fills the fault table: it plays the trials that the plan asks for, and tells the plan what each has shown.
+// A trial is a schedule for one or more cells. The table ends at the first failure, unless that is postponed or the campaign keeps going.
+
 // faultTable is the plan of a campaign's table, with what its runs have shown so far.
 type faultTable struct {
 	plan                 *faultplan.Plan // nil: there is no table
 	refusalRecordChooser refusalRecordChooser
 	problems             problemList // empty without Campaign.KeepGoing
-	// weakAcksLoss is the first loss by acks=1 or acks=0, and waitingRecords the failure of a partial batch: see [isPostponed].
-	weakAcksLoss, waitingRecords *finding
+	// weakAcksLoss is the first loss by acks=1 or acks=0, and partialBatchFailure the failure of a partial batch: see [isPostponed].
+	weakAcksLoss, partialBatchFailure *finding
 	// survivedWeakAcksLostWrite says that a run has lost a write by such acks, and no record.
 	survivedWeakAcksLostWrite bool
 	survivedBacklog           bool // in a run without faults
 }
 
 // postponedFinding returns the finding that counts if there is no other, or nil.
-func (t *faultTable) postponedFinding() *finding { return cmp.Or(t.weakAcksLoss, t.waitingRecords) }
+func (t *faultTable) postponedFinding() *finding {
+	return cmp.Or(t.weakAcksLoss, t.partialBatchFailure)
+}
 
 // fillFaultTable runs the schedules of the table. It returns the campaign's first finding, which may be that of the baseline, or nil.
-func (c Campaign) fillFaultTable(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns, table *faultTable) (*finding, error) {
+func (c Campaign) fillFaultTable(p *schedulePlayer, builder *reportBuilder, baseline baselineRuns, table *faultTable) (*finding, error) {
 	filler := &faultTableFiller{
-		player: p, reportBuilder: rec, table: table, baseline: baseline.histories, keepGoing: c.KeepGoing, finding: baseline.finding,
+		player: p, reportBuilder: builder, table: table, baseline: baseline.histories, keepGoing: c.KeepGoing, finding: baseline.finding,
 	}
 	if f := baseline.finding; f != nil {
 		filler.addProblems(p.newSchedule(f.schedule.Seed), f.result, nil)
@@ -51,9 +56,10 @@ func (c Campaign) fillFaultTable(p *schedulePlayer, rec *reportBuilder, baseline
 	}
 	// If a simulation has too few schedules for its table, a fifth of them is random: the table has only a few inputs, and some
 	// mistakes show only with others.
+	const oneRandomIn = 5
 	reservedForRandom := 0
-	if p.runner.Exact && c.countRandomSchedules(p, rec, baseline) > 0 {
-		reservedForRandom = c.Shard.Share(c.Schedules) / 5
+	if p.runner.Exact && c.countRandomSchedules(p, builder, baseline) > 0 {
+		reservedForRandom = c.Shard.Share(c.Schedules) / oneRandomIn
 	}
 	if err := filler.runPlan(reservedForRandom); err != nil {
 		return nil, err
@@ -89,6 +95,8 @@ func (f *faultTableFiller) runPlan(reservedForRandom int) error {
 	return nil
 }
 
+// shouldContinue reports whether the table gets another run. It may use the schedules that are reserved for random ones only if it
+// can then be completed.
 func (f *faultTableFiller) shouldContinue(reservedForRandom int) bool {
 	needed := f.table.plan.Left()
 	left := f.reportBuilder.schedulesLeft()
@@ -101,7 +109,7 @@ func (f *faultTableFiller) shouldContinue(reservedForRandom int) bool {
 	return needed <= left || left > reservedForRandom
 }
 
-// beginLongFaults lets the long faults begin if the table has no others left.
+// beginLongFaults lets the faults that last minutes on the real clock begin, if the table has no others left.
 func (f *faultTableFiller) beginLongFaults() {
 	workers := 1
 	if f.player.runner.Workers != nil {
@@ -119,38 +127,46 @@ func (f *faultTableFiller) addTrialResult(played playedTrial) {
 	s := played.trial.Schedule
 	res := played.result
 	table := f.table
-	rec := f.reportBuilder
+	builder := f.reportBuilder
 	report := f.reportBuilder.report
-	cells := table.plan.Done(played.trial, outcomeForPlan(res, f.player.world, rec.tally))
+	cells := table.plan.Done(played.trial, outcomeForPlan(res, f.player.world, builder.tally))
 	if len(res.Broken) > 0 {
 		report.FailedCells = append(report.FailedCells, played.trial.Way())
 	} else if len(s.Faults) == 0 && s.Input == schedule.Backlog {
 		table.survivedBacklog = true
 	}
-	report.Planned = report.Schedules + 1 + table.plan.Left()
-	if !f.player.runner.Exact { // for Progress. A simulation would spend too much of its time here
+	report.Planned = report.Schedules + 1 + table.plan.Left() // this run is not counted yet
+	if !f.player.runner.Exact {                               // for Progress. A simulation would spend too much of its time here
 		report.Table = table.plan.Table()
 		report.Queued = table.plan.Queued()
 	}
+	f.countRunAndNoteFinding(s, res)
+	f.addProblems(s, res, cells)
+}
+
+// countRunAndNoteFinding adds a run to the report. Its failure becomes the finding of the table, or a postponed one.
+func (f *faultTableFiller) countRunAndNoteFinding(s schedule.Schedule, res *simulate.Result) {
+	table := f.table
+	builder := f.reportBuilder
+	report := builder.report
 	lostWrite := weakAcks(res.History) != ""
 	switch {
-	case f.finding != nil:
-		rec.addRun(s, res)
-	case s.Input == schedule.PartialBatch && breaksProperty(res, rec.targetProperty):
-		rec.addRun(s, res)
-		table.waitingRecords = newFinding(s, res, rec.targetProperty, report.Schedules)
+	case f.finding != nil: // the first finding stays
+		builder.addRun(s, res)
+	case s.Input == schedule.PartialBatch && breaksProperty(res, builder.targetProperty):
+		builder.addRun(s, res)
+		table.partialBatchFailure = newFinding(s, res, builder.targetProperty, report.Schedules)
 		f.player.logProgressMessage("the test will fail. " + leavesLastRecords + " It goes on, to find other problems")
-	case lostWrite && breaksProperty(res, rec.targetProperty):
-		rec.addRun(s, res)
+	case lostWrite && breaksProperty(res, builder.targetProperty):
+		builder.addRun(s, res)
 		if table.weakAcksLoss == nil {
-			table.weakAcksLoss = newFinding(s, res, rec.targetProperty, report.Schedules)
+			table.weakAcksLoss = newFinding(s, res, builder.targetProperty, report.Schedules)
 			f.player.logProgressMessage("the test will fail: " + describeWeakAcksLoss(res) + " It goes on, to find other problems")
 		}
 	default:
 		table.survivedWeakAcksLostWrite = table.survivedWeakAcksLostWrite || lostWrite
-		f.finding = rec.addRunAndNoteFinding(s, res)
+		f.finding = builder.addRunAndNoteFinding(s, res)
 	}
-	f.addProblems(s, res, cells)
 }
 
 // addProblems notes the problems that the last counted run shows, if the campaign keeps going.
@@ -161,8 +177,8 @@ func (f *faultTableFiller) addProblems(s schedule.Schedule, res *simulate.Result
 		return
 	}
 	problems := &f.table.problems
-	tell := problems.violationExplainer(failureExplainer{player: f.player, baseline: f.baseline, plan: f.table.plan}, s, res)
-	report.Problems = problems.add(problemOccurrencesIn(s, res, broken, tell), report.Schedules, cells)
+	explain := problems.violationExplainer(failureExplainer{player: f.player, baseline: f.baseline, plan: f.table.plan}, s, res)
+	report.Problems = problems.add(problemOccurrencesIn(s, res, broken, explain), report.Schedules, cells)
 }
 
 // retryLossWithServerError tries whether a loss at shutdown also happens after a server's error, and then takes that run. SIGTERM
@@ -191,7 +207,8 @@ func (f *faultTableFiller) retryLossWithServerError() error {
 			res := played.result
 			exits := slices.ContainsFunc(res.History.Events(), func(e model.Event) bool { return e.Kind == model.Exit && e.Err != "" })
 			name := failureCauseName(res, property, f.baseline)
-			if !exits && (name == cause.GoesOn || name == cause.GivesUp) { // an exit is a shutdown too
+			mishandlesError := name == cause.GoesOn || name == cause.GivesUp
+			if mishandlesError && !exits { // an exit is a shutdown too
 				f.finding = newFinding(played.trial.Schedule, res, property, f.reportBuilder.report.Schedules)
 				f.reportBuilder.setFinding(*f.finding)
 			}

@@ -11,6 +11,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/report"
 )
 
+// This file words the verdict of a Go test. For a hop, that is a line for each guarantee with its answer. The claimed ones are the verdict,
+// and the others stand beside it. Another world gets one line with its counts.
+
 // GoTestResult is [Report.Result] with the verdict in the words of a Go test. Its caller adds the name of the test, and the commands and
 // files of a failure.
 func (c Campaign) GoTestResult(r *Report, replay func(file string) string) report.Result {
@@ -45,32 +48,33 @@ func (c Campaign) GoTestResult(r *Report, replay func(file string) string) repor
 }
 
 // describeAnswers adds the answers and the notes of a campaign in which no claim broke to its result.
-func describeAnswers(t *claims.Tally, result *report.Result, w scenario.World, r *Report) {
+func describeAnswers(tally *claims.Tally, result *report.Result, w scenario.World, r *Report) {
 	var claimed []string
 	result.Unclaimed = []string{fmt.Sprintf("%s: %d schedules, %d kills, %d records",
-		t.Behaviour, r.Schedules, collection.SumCounts(r.Kills), r.Evidence[scenario.RecordsJudged])}
+		tally.Behaviour, r.Schedules, collection.SumCounts(r.Kills), r.Evidence[scenario.RecordsJudged])}
 	for _, a := range r.Conclusion.Answers {
 		switch line := fmt.Sprintf("  %-13s  %s%s", a.Claim, a.Verdict, a.More); {
 		case a.Claimed:
 			claimed = append(claimed, line)
 		case !a.Moot:
 			result.Unclaimed = append(result.Unclaimed, line)
-		default:
+		default: // it is not claimed and cannot apply, so only the log has it
 			result.Logged = append(result.Logged, line)
 		}
 	}
 	result.Verdict = strings.Join(claimed, "\n")
 	for _, name := range w.Procs() {
-		if r.Evidence[name] == 0 && t.Behaviour.Rest == 0 {
+		if r.Evidence[name] == 0 && tally.Behaviour.Rest == 0 {
 			result.Notes = append(result.Notes, name+" never owned a partition")
 		}
 	}
-	for _, note := range t.Behaviour.InputNotes() {
+	for _, note := range tally.Behaviour.InputNotes() {
 		result.Notes = append(result.Notes, note.InGo)
 	}
-	for i := len(t.Behaviour.Holdings); i < len(result.Sinks); i++ {
+	// The sinks of the runs without faults come first.
+	for i := len(tally.Behaviour.Holdings); i < len(result.Sinks); i++ {
 		result.Sinks[i] += "; only after a fault"
-		if len(t.Behaviour.With) > 0 { // the first runs have none of these
+		if len(tally.Behaviour.With) > 0 { // the first runs have none of these
 			result.Sinks[i] += " or an unusual record"
 		}
 	}
