@@ -6,15 +6,15 @@ import (
 	"slices"
 )
 
-// Including returns a list that has one. It does not change the array of all.
-func Including[T comparable](all []T, one T) []T {
-	if slices.Contains(all, one) {
-		return all
+// Including returns list with item at its end, unless it has that already. It does not change the array of list.
+func Including[T comparable](list []T, item T) []T {
+	if slices.Contains(list, item) {
+		return list
 	}
-	return append(slices.Clip(all), one)
+	return append(slices.Clip(list), item)
 }
 
-// AppendMissing returns a list with those of more that it lacks.
+// AppendMissing is [Including] for each item of more.
 func AppendMissing[T comparable](list, more []T) []T {
 	for _, v := range more {
 		if !slices.Contains(list, v) {
@@ -24,8 +24,11 @@ func AppendMissing[T comparable](list, more []T) []T {
 	return list
 }
 
-// MergeMaps returns a new map with the entries of both. Those of the first win.
+// MergeMaps returns a new map with the entries of both. Those of the first win. Either may be nil.
 func MergeMaps(first, second map[string]string) map[string]string {
+	if second == nil {
+		return maps.Clone(first)
+	}
 	all := maps.Clone(second)
 	maps.Copy(all, first)
 	return all

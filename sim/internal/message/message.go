@@ -20,8 +20,8 @@ type SettingError struct {
 	// Wrong says that the value of a setting is the mistake. Otherwise the program cannot be tested as it is.
 	Wrong bool
 
-	err    error
-	inExec string
+	err    error  // worded for a Go test
+	inExec string // the same text, worded for `live exec`
 }
 
 // Error implements error.
@@ -53,7 +53,7 @@ func About(setting, inGo, inExec string) Words { return Words{setting, inGo, inE
 // Field returns the words for a field of Hop, and the flag of `live exec` that sets it.
 func Field(name, flag string) Words { return Words{name, "Hop." + name, flag} }
 
-// What messages say about the settings that `live exec` has, too.
+// The settings that messages name.
 var (
 	TopicField      = Field("Topic", "--from")
 	GroupField      = Field("Group", "--group")
@@ -78,7 +78,9 @@ var (
 	LinkField       = Field("Sinks", "--link")
 	RulesField      = Field("Rules", "--rule")
 	RowsField       = Field("Sinks", "--rows")
+	DateField       = Field("Date", "Hop.Date") // it has no flag
 
+	// InInput and InRules go in front of an error in those settings. AddFormat is the advice for a sink that cannot be read.
 	InInput   = Words{"Input", "Hop.Input: ", ""} // the error names the file
 	InRules   = Words{"Rules", "", ""}            // the error names the rule and its file
 	AddFormat = Words{"Formats", "Hop.Formats can add a format", "Use --ignore for it, and a --sink that prints its rows"}
@@ -90,7 +92,7 @@ func Wordsf(format string, args ...any) Words {
 	return Words{e.Setting, e.Error(), e.inExec}
 }
 
-// Errorf is fmt.Errorf for a text that may have [Words].
+// Errorf is fmt.Errorf for a text that may have [Words]. If they name a setting, the error is a [SettingError].
 func Errorf(format string, args ...any) error {
 	e := settingErrorf(format, args...)
 	if e.Setting == "" {
@@ -99,13 +101,14 @@ func Errorf(format string, args ...any) error {
 	return e
 }
 
-// Wrongf returns an error about the value of a setting.
+// Wrongf is [Errorf] for a mistake in the value of a setting: see [SettingError].Wrong.
 func Wrongf(format string, args ...any) error {
 	e := settingErrorf(format, args...)
 	e.Wrong = true
 	return e
 }
 
+// settingErrorf formats a text twice: for a Go test, and for `live exec`.
 func settingErrorf(format string, args ...any) *SettingError {
 	e := &SettingError{err: fmt.Errorf(format, args...)}
 	inExec := slices.Clone(args)
@@ -123,9 +126,6 @@ func settingErrorf(format string, args ...any) *SettingError {
 	e.inExec = fmt.Errorf(format, inExec...).Error()
 	return e
 }
-
-// DateField has no flag.
-var DateField = Words{"Date", "Hop.Date", "Hop.Date"}
 
 // Count returns a number with its noun, such as "2 faults".
 func Count(n int, what string) string {

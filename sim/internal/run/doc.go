@@ -3,8 +3,8 @@
 //
 //	res, err := run.Play(t, world, schedule.Schedule{World: world.Name, Seed: 1})
 //
-// It does not judge the history, and knows nothing about other runs. Package sim does both, and makes the World in
-// run_world.go. Package engine has the parts that runs on real servers use too.
+// It does not judge the history, and knows nothing about other runs. Package simulate judges it, and makes the World in
+// simulate/world.go. Package engine has the parts that runs on real servers use too.
 //
 // A run depends on the order in which its goroutines start and draw random numbers. Even a new map draws one. After a
 // change here, saved schedules must still have their digests.
