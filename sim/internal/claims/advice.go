@@ -10,22 +10,26 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
+// A statement tells the test a fact about the program, such as that a topic has dead letters. This file words the statements
+// ([props.Correction]) that answer a question or excuse a failure, so that the user can paste them: as fields of a Hop, or as
+// flags of `live exec`.
+
 // RulesPage is where the manual says how to write a rule.
 const RulesPage = "docs/verdicts.md#rules"
 
-// QuestionLines returns the questions with both answers, each after a newline. paste returns the statements of an answer
-// as the user writes them. Nil: as fields of a Hop.
-func QuestionLines(open []props.Question, paste func([]props.Correction) string) (text string) {
+// QuestionLines returns the questions with both answers, each after a newline. asFlags words statements for `live exec`. It is nil in a
+// Go test, which gets them as fields of a Hop.
+func QuestionLines(open []props.Question, asFlags func([]props.Correction) string) (text string) {
 	answer := func(all []props.Correction) string {
 		switch {
 		case len(all) == 0:
 			return "say it in a rule"
-		case paste == nil:
+		case asFlags == nil:
 			return goStatements(all)
 		case all[0].Rule != "":
-			return fmt.Sprintf("%s, with this in %s.sql:%s", paste(all), all[0].Rule, indented(all[0].Query))
+			return fmt.Sprintf("%s, with this in %s.sql:%s", asFlags(all), all[0].Rule, indented(all[0].Query))
 		}
-		return paste(all)
+		return asFlags(all)
 	}
 	for _, q := range open {
 		text += fmt.Sprintf("\nquestion: %s\n  %s\n  if yes:  %s\n  if no:   %s", q.Asks, q.Seen, answer(q.Yes), answer(q.No))
@@ -43,31 +47,34 @@ func QuestionLines(open []props.Question, paste func([]props.Correction) string)
 func indented(text string) string { return strings.ReplaceAll("\n"+text, "\n", "\n    ") }
 
 // Advice returns what follows a failure that may rest on a guess: a rule or what was seen, then the statement to add.
-// For a stuck program, it names the setting that waits longer. It returns "" for any other failure. paste is as in [QuestionLines].
-func Advice(b props.Broken, paste func([]props.Correction) string) string {
-	aRule := "If this result is right for your program, say so in a rule. See: " + manual.Command(RulesPage)
-	c := b.Unless
+// For a stuck program, it names the setting that waits longer. It returns "" for any other failure. asFlags is as in [QuestionLines].
+func Advice(b props.Broken, asFlags func([]props.Correction) string) string {
+	useRule := "If this result is right for your program, say so in a rule. See: " + manual.Command(RulesPage)
+	isGoTest := asFlags == nil
+	excuse := b.Unless // the statement under which the run would be correct, or nil
 	switch {
-	case b.Kind() == props.KindStuck && paste == nil:
+	case b.Kind() == props.KindStuck && isGoTest:
 		return "If the program waits that long on purpose, let the test wait longer: add Rest: 2 * time.Hour to the Hop"
 	case b.Kind() == props.KindStuck:
 		return "If the program waits that long on purpose, let the test wait longer: add --rest 2h"
-	case c == nil && confirm.OfState(b.Kind()):
-		return aRule
-	case c == nil:
+	case excuse == nil && confirm.OfState(b.Kind()):
+		return useRule
+	case excuse == nil:
 		return ""
-	case paste == nil:
-		paste = goStatements
 	}
-	opening := aRule + "\nOr, if"
-	if c.Seen != "" {
-		opening = c.Seen + ".\nIf"
+	word := asFlags
+	if isGoTest {
+		word = goStatements
 	}
-	return fmt.Sprintf("%s %s, add this. The test then no longer covers %s:\n  %s", opening, c.If,
-		cmp.Or(c.Uncovers, "this"), paste([]props.Correction{*c}))
+	opening := useRule + "\nOr, if"
+	if excuse.Seen != "" {
+		opening = excuse.Seen + ".\nIf"
+	}
+	return fmt.Sprintf("%s %s, add this. The test then no longer covers %s:\n  %s", opening, excuse.If,
+		cmp.Or(excuse.Uncovers, "this"), word([]props.Correction{*excuse}))
 }
 
-// goStatements returns corrections as fields of a Hop.
+// goStatements returns corrections as fields of a Hop. Each correction sets one field, or one field of its sink.
 func goStatements(all []props.Correction) string {
 	var sinks, fields []string
 	for _, c := range all {

@@ -9,6 +9,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/message"
 )
 
+// The verdict of a test has one line for each guarantee, such as "at least once: held". This file makes these answers from a
+// tally. A run that breaks a claim fails the test before that, so "no" is for guarantees that are only measured. "Held" becomes
+// "unknown" if the runs could not have shown a failure.
+
 // Answer is what a test has found out about one guarantee.
 type Answer struct {
 	Claim   Claim `json:"claim"`
@@ -28,12 +32,14 @@ const (
 	AnswerNotJudged = "not judged"
 )
 
-// Answers returns one for each guarantee. If no record was lost, it says "exactly once" for "at most once".
+// Answers returns an answer for each guarantee. If no record was lost, it says "exactly once" for "at most once".
 func (t *Tally) Answers() []Answer {
-	all := t.withQuestions(t.answersIfGuessesHold())
+	all := t.unknownIfGuessed(t.answersIfGuessesHold())
 	keyless := t.keyless()
 	for i, a := range all {
-		all[i].Moot = !a.Claimed && (a.Verdict == AnswerNotJudged && a.Claim != AllOrNothing || keyless && (a.Claim == InOrder || a.Claim == LatestWins))
+		nothingToJudge := a.Verdict == AnswerNotJudged && a.Claim != AllOrNothing // that one has advice: see unseenDualWrites
+		hasNoOrder := keyless && (a.Claim == InOrder || a.Claim == LatestWins)
+		all[i].Moot = !a.Claimed && (nothingToJudge || hasNoOrder)
 	}
 	return all
 }
@@ -50,47 +56,16 @@ func (t *Tally) keyless() bool {
 	})
 }
 
-// answersIfGuessesHold is [Tally.Answers] if each guess is right.
+// answersIfGuessesHold is [Tally.Answers] without regard to open questions.
 func (t *Tally) answersIfGuessesHold() []Answer {
 	b := t.Behaviour
-	stated := t.ruleAnswers()
+	rules := t.ruleAnswers()
 	if !b.UsesBaseline() {
-		return append(stated, t.answersTo(b.inputKindGuarantees(), b.temporaryGuarantees(), b.lakeGuarantees())...)
+		return append(rules, t.answersTo(b.inputKindGuarantees(), b.temporaryGuarantees(), b.lakeGuarantees())...)
 	}
-	least := t.answer(AtLeastOnce)
-	most := t.answer(AtMostOnce)
-	state := t.answer(SameState)
-	if least.Verdict == AnswerHeld && t.Seen.Doubt != "" {
-		least.Verdict, least.More = AnswerUnknown, ": "+t.Seen.Doubt
-	}
-	if most.Verdict == AnswerHeld && b.SinkNames(IsUncounted) == b.SinkNames(HasIDs) {
-		most.Verdict, most.More = AnswerUnknown, ": it is not known how many rows a record should have"
-	}
-	switch {
-	case state.Verdict == AnswerNotJudged:
-		state.More = ": no sink has values to compare"
-	case state.Verdict == AnswerHeld && t.Seen.Compared == 0:
-		state.Verdict, state.More = AnswerUnknown, ": no run could be compared"
-	case state.Verdict == AnswerHeld:
-		state.More = "; " + message.Count(t.Seen.Compared, "run") + " compared" + state.More
-	}
-	// Exactly once must not hold above a sum that is wrong.
-	if least.Verdict == AnswerHeld && !b.ClaimsAny(AtMostOnce) {
-		most.Claim = ExactlyOnce
-		switch {
-		case most.Verdict != AnswerHeld:
-		case t.broken[props.KindTotals.Of(b.Topic)] != "":
-			most.Verdict, most.More = AnswerNo, ": see "+string(SameState)
-		case state.Verdict == AnswerNo:
-			most.More = "; that is of the rows, not of their values" + b.uncovered(ExactlyOnce)
-		default:
-			most.More = b.uncovered(ExactlyOnce)
-		}
-	}
-	if least.Verdict == AnswerNotJudged && b.ClaimsAny(ExactlyOnce) {
-		most = Answer{Claim: ExactlyOnce, Claimed: true, Verdict: state.Verdict, More: "; judged as " + string(SameState) + b.uncovered(ExactlyOnce)}
-	}
-	all := append(stated, least, most)
+	losses := t.answerOnLosses()
+	state := t.answerOnState()
+	all := append(rules, losses, t.answerOnDuplicates(losses, state))
 	if b.HasOrder {
 		latest := t.answer(LatestWins)
 		if latest.Verdict == AnswerHeld && t.Seen.Unread { // the record in doubt may be the last of its key
@@ -102,6 +77,60 @@ func (t *Tally) answersIfGuessesHold() []Answer {
 	return slices.Concat(all, others, b.unseenDualWrites(), []Answer{state}, t.hopAnswers())
 }
 
+// answerOnLosses returns the answer for [AtLeastOnce].
+func (t *Tally) answerOnLosses() Answer {
+	a := t.answer(AtLeastOnce)
+	if a.Verdict == AnswerHeld && t.Seen.Doubt != "" {
+		a.Verdict, a.More = AnswerUnknown, ": "+t.Seen.Doubt
+	}
+	return a
+}
+
+// answerOnState returns the answer for [SameState].
+func (t *Tally) answerOnState() Answer {
+	a := t.answer(SameState)
+	switch {
+	case a.Verdict == AnswerNotJudged:
+		a.More = ": no sink has values to compare"
+	case a.Verdict == AnswerHeld && t.Seen.Compared == 0:
+		a.Verdict, a.More = AnswerUnknown, ": no run could be compared"
+	case a.Verdict == AnswerHeld:
+		a.More = "; " + message.Count(t.Seen.Compared, "run") + " compared" + a.More
+	}
+	return a
+}
+
+// answerOnDuplicates returns the answer for [AtMostOnce]. It is that for [ExactlyOnce] instead if nothing was lost and the user does not
+// claim "at most once", or if "exactly once" is claimed of sinks without IDs.
+func (t *Tally) answerOnDuplicates(losses, state Answer) Answer {
+	b := t.Behaviour
+	if losses.Verdict == AnswerNotJudged && b.ClaimsAny(ExactlyOnce) {
+		return Answer{Claim: ExactlyOnce, Claimed: true, Verdict: state.Verdict, More: "; judged as " + string(SameState) + b.uncovered(ExactlyOnce)}
+	}
+	a := t.answer(AtMostOnce)
+	noSinkIsCounted := b.SinkNames(IsUncounted) == b.SinkNames(HasIDs)
+	if a.Verdict == AnswerHeld && noSinkIsCounted {
+		a.Verdict, a.More = AnswerUnknown, ": it is not known how many rows a record should have"
+	}
+	if losses.Verdict != AnswerHeld || b.ClaimsAny(AtMostOnce) {
+		return a
+	}
+	a.Claim = ExactlyOnce
+	if a.Verdict != AnswerHeld {
+		return a
+	}
+	switch hasWrongSum := t.broken[props.KindTotals.Of(b.Topic)] != ""; {
+	case hasWrongSum:
+		a.Verdict, a.More = AnswerNo, ": see "+string(SameState)
+	case state.Verdict == AnswerNo:
+		a.More = "; that is of the rows, not of their values" + b.uncovered(ExactlyOnce)
+	default:
+		a.More = b.uncovered(ExactlyOnce)
+	}
+	return a
+}
+
+// answersTo returns the answer for each guarantee in some lists.
 func (t *Tally) answersTo(lists ...[]Guarantee) (all []Answer) {
 	for _, g := range slices.Concat(lists...) {
 		all = append(all, t.answer(g.Claim))
@@ -109,11 +138,14 @@ func (t *Tally) answersTo(lists ...[]Guarantee) (all []Answer) {
 	return all
 }
 
+// answer says whether the properties of a claim have held, without regard to doubts. A claim may have several properties, or none.
 func (t *Tally) answer(c Claim) Answer {
 	a := Answer{Claim: c, Verdict: AnswerNotJudged, More: ": no sink has IDs"}
 	for _, g := range t.Behaviour.Guarantees() {
+		if g.Claim != c {
+			continue
+		}
 		switch {
-		case g.Claim != c:
 		case t.broken[g.Name] != "":
 			return Answer{Claim: c, Verdict: AnswerNo, More: ": " + t.broken[g.Name]}
 		case t.unconfirmed[g.Name]:
@@ -142,23 +174,28 @@ func (t *Tally) ruleAnswers() (all []Answer) {
 	return all
 }
 
+// cannotSeeLoss is said of the rules in Delivery.Blind.
 const cannotSeeLoss = "also holds if the program writes nothing, so it cannot see a loss"
 
-// unseenDualWrites returns an answer if a dual write could not be seen, because no table has the IDs of requests.
+// unseenDualWrites returns the answer "not judged" for [AllOrNothing], if a request may write to a table and to a topic, but one
+// of them lacks its ID.
 func (b Behaviour) unseenDualWrites() []Answer {
-	blind := b.SinkNames(func(h props.Holding) bool { return h.Atomic && !h.IDs })
-	if blind == "" || len(b.RequestGuarantees()) > 0 {
+	withoutIDs := b.SinkNames(func(h props.Holding) bool { return h.Atomic && !h.IDs })
+	if withoutIDs == "" || len(b.RequestGuarantees()) > 0 {
 		return nil
 	}
-	return []Answer{{Claim: AllOrNothing, Verdict: AnswerNotJudged, More: ": no ID is in " + blind + ". Put it into a field that is stored there"}}
+	advice := ": no ID is in " + withoutIDs + ". Put it into a field that is stored there"
+	return []Answer{{Claim: AllOrNothing, Verdict: AnswerNotJudged, More: advice}}
 }
 
-// WithDoubts makes the claims unknown that a doubt concerns. A doubt that fits none of them, as for a rule, concerns all.
+// WithDoubts changes "held" to "unknown" in all, for each claim that a doubt concerns and for all that is not claimed. A doubt is
+// a failure that the test itself may have caused. One that fits no claim, as for a rule, concerns all.
 func WithDoubts(all []Answer, doubts []props.Broken) []Answer {
 	for _, doubt := range doubts {
 		fits := func(a Answer) bool { return a.Claimed && concerns([]props.Kind{doubt.Kind()}, a.Claim) }
+		fitsNoClaim := !slices.ContainsFunc(all, fits)
 		for i, a := range all {
-			if a.Verdict == AnswerHeld && (fits(a) || !a.Claimed || !slices.ContainsFunc(all, fits)) {
+			if a.Verdict == AnswerHeld && (fits(a) || !a.Claimed || fitsNoClaim) {
 				all[i].Verdict, all[i].More = AnswerUnknown, ": a run broke "+doubt.Property+", and the test itself may be the reason"
 			}
 		}

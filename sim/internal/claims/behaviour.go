@@ -24,9 +24,9 @@ type Behaviour struct {
 
 	// Baseline has the runs that have shown the behaviour, that at the usual pace first. It is nil if another process has made them.
 	Baseline []*model.History
-	// TailRun is a further one with only the last records, or nil.
+	// TailRun is a further baseline run with only the last records, or nil.
 	TailRun *model.History
-	// Holdings are what the sinks hold after the first of these runs.
+	// Holdings are the sinks, with what they hold after Baseline[0].
 	Holdings []props.Holding
 	// HasOrder says that the effects of records have an order, which can be claimed.
 	HasOrder bool
@@ -41,13 +41,15 @@ type Behaviour struct {
 	InputProfile policy.InputProfile
 	// LaterRecords is nil, unless further records must close the program's windows.
 	LaterRecords *input.Later
-	// UnfedTopics are read, and get no records. CopiedTopics get a copy of the input, although the user has not stated that.
+	// UnfedTopics are topics that the program reads, and that get no records. CopiedTopics get a copy of each record although the user
+	// has not asked for that, because the program seems to join them.
 	UnfedTopics, CopiedTopics []string
-	// EntityHint proposes to make entities of the samples, or is nil.
+	// EntityHint is a note that some samples look like events of one entity, such as one order, or is nil.
 	EntityHint *message.Words
-	Future     FutureInput
+	// Future is set if the input has dates that the simulation has not reached.
+	Future FutureInput
 
-	// Timing says when the program flushes. TimingOmissions say what the probes have not found out.
+	// Timing says when the program flushes. TimingOmissions say what the runs that measure it have not found out.
 	Timing          policy.Timing
 	TimingOmissions []cover.Omission
 	// TimingNote says why the test does not follow the timing, or is nil.
@@ -84,7 +86,7 @@ func (b Behaviour) WithBaseline(runs ...*model.History) Behaviour {
 	account := b.Account(runs[0])
 	b.Holdings = account.Sinks
 	b.HasOrder = b.Ordered(runs[0])
-	b.Always, b.Times = effectsBySink(account.Records) // Reference replaces these two, but callers of sim.Hop.Find may read them
+	b.Always, b.Times = effectsBySink(account.Records) // the judge uses Reference instead, but callers of sim.Hop.Find may read these
 	return b
 }
 

@@ -7,9 +7,13 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/offsets"
 )
 
+// Two kinds of commit are wrong even if no run loses a record by them: one past the end of the log, and one that moves backwards
+// after a rebalance. The verdict warns of both.
+
 // commitObservations describe the first wrong commit of each kind, or are "".
 type commitObservations struct{ PastEnd, Backwards string }
 
+// add keeps the first description of each kind.
 func (s *commitObservations) add(more commitObservations) {
 	s.PastEnd = cmp.Or(s.PastEnd, more.PastEnd)
 	s.Backwards = cmp.Or(s.Backwards, more.Backwards)
@@ -21,7 +25,7 @@ func (t *Tally) commitsIn(h *model.History) (seen Observations) {
 		seen.Commits.PastEnd = found[0].String()
 		if resumesAtCommits := t.Behaviour.Rest == 0; resumesAtCommits && !t.AcceptsPastEnd {
 			seen.Doubt = seen.Commits.PastEnd + ", so a restart may skip records"
-			seen.Unread = t.Behaviour.Strict
+			seen.Unread = t.Behaviour.Strict // the doubt then fails the test
 		}
 	} else if found := offsets.Backwards(h); len(found) > 0 {
 		seen.Commits.Backwards = found[0].String()

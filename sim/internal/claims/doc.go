@@ -8,14 +8,15 @@
 //
 // Where a change goes:
 //
-//	a new claim                               claim.go, its property in guarantees.go, its answer in answers.go
+//	a new claim                               claim.go, its property in guarantees.go, its answer in answers.go,
+//	                                          and kindsOf in questions.go
 //	which sinks a claim covers                sinks.go
 //	a reason why a claim was not judged       unjudged.go
 //	the review of a run, which is kept        review.go
 //	which questions leave a claim unknown     questions.go
 //	the text of a question, or of advice      advice.go
 //	a warning or a note beside the verdict    notes.go, and commits.go for wrong commits
-//	what one program of a pipeline has done   pipeline.go
+//	what one program of a pipeline has done   pipeline.go, and flow.go for the table of all programs
 //
 // The properties themselves are in package props.
 package claims

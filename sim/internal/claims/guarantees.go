@@ -2,11 +2,13 @@ package claims
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 )
+
+// This file says which property checks which claim. A hop has each guarantee that its sinks allow to judge, claimed or not. If the
+// property of a claimed one breaks, the test fails. The others are only measured, for the answers of the verdict.
 
 // Guarantee is a claim and a property that checks it.
 type Guarantee struct {
@@ -15,23 +17,24 @@ type Guarantee struct {
 	props.Property
 }
 
-// Guarantees returns all that can be judged.
+// Guarantees returns all guarantees that can be judged for the hop.
 func (b Behaviour) Guarantees() (all []Guarantee) {
 	all = append(b.lakeGuarantees(), b.ruleGuarantees()...)
 	if !b.UsesBaseline() {
 		return slices.Concat(all, b.inputKindGuarantees(), b.temporaryGuarantees())
 	}
-	add := func(can bool, p func(props.Delivery) props.Property, claims ...Claim) {
-		if can {
-			all = append(all, Guarantee{claims[0], b.ClaimsAny(claims...), p(b.Delivery)})
+	// add adds the guarantee of a claim, if it can be judged. It counts as claimed if the hop has that claim, or one that includes it.
+	add := func(canJudge bool, property func(props.Delivery) props.Property, claim Claim, includedIn ...Claim) {
+		if canJudge {
+			all = append(all, Guarantee{claim, b.ClaimsAny(claim) || b.ClaimsAny(includedIn...), property(b.Delivery)})
 		}
 	}
-	ids := b.HasSink(HasIDs) || b.Reference == nil
-	add(ids, props.Lost, AtLeastOnce, ExactlyOnce)
-	add(ids, props.Duplicate, AtMostOnce, ExactlyOnce)
+	hasIDs := b.HasSink(HasIDs) || b.Reference == nil // without a baseline, the sinks are not known
+	add(hasIDs, props.Lost, AtLeastOnce, ExactlyOnce)
+	add(hasIDs, props.Duplicate, AtMostOnce, ExactlyOnce)
 	add(b.HasOrder, props.Reordered, InOrder)
 	add(b.HasOrder, props.Stale, LatestWins)
-	if ids {
+	if hasIDs {
 		add(b.HasSink(HasTotals), props.SameTotals, SameState, ExactlyOnce, SameTotals)
 	} else { // nothing else would notice a loss
 		add(b.HasSink(HasTotals), props.SameTotals, SameState, ExactlyOnce, AtLeastOnce)
@@ -65,6 +68,7 @@ func (b Behaviour) ruleGuarantees() (all []Guarantee) {
 	return all
 }
 
+// entityGuarantees returns the guarantee of a program in which several events change the row of one entity, such as an order.
 func (b Behaviour) entityGuarantees() []Guarantee {
 	if !b.HasSink(func(h props.Holding) bool { return h.Changes }) {
 		return nil
@@ -72,6 +76,8 @@ func (b Behaviour) entityGuarantees() []Guarantee {
 	return []Guarantee{{eventsInOrder, b.ClaimsAny(AtLeastOnce, ExactlyOnce, InOrder), props.EventsInOrder(b.Delivery)}}
 }
 
+// temporaryGuarantees returns the guarantee that temporary sinks, such as an outbox, are empty at the end, if the user has stated
+// any.
 func (b Behaviour) temporaryGuarantees() []Guarantee {
 	if !slices.ContainsFunc(b.Sinks, func(s props.Sink) bool { return s.Role == props.Temporary }) {
 		return nil
@@ -79,6 +85,7 @@ func (b Behaviour) temporaryGuarantees() []Guarantee {
 	return []Guarantee{{nothingLeft, true, props.Left(b.Delivery)}}
 }
 
+// lakeGuarantees returns the guarantee of a program that writes to a table in the object store, such as one of Iceberg.
 func (b Behaviour) lakeGuarantees() []Guarantee {
 	if !slices.ContainsFunc(b.Holdings, func(h props.Holding) bool { return InLake(h) && h.Role != props.Ignored }) {
 		return nil
@@ -86,15 +93,16 @@ func (b Behaviour) lakeGuarantees() []Guarantee {
 	return []Guarantee{{tablesReadable, true, props.BrokenTable(b.Delivery)}}
 }
 
-// RequestGuarantees returns the guarantees that only a program with requests has.
+// RequestGuarantees returns the guarantee [AllOrNothing], if the input is HTTP requests, and they write to several topics or
+// tables.
 func (b Behaviour) RequestGuarantees() []Guarantee {
-	if b.Request == "" || !strings.Contains(b.SinkNames(func(h props.Holding) bool { return h.IDs && h.Atomic }), ", ") {
+	if b.Request == "" || !b.hasSeveralSinks(func(h props.Holding) bool { return h.IDs && h.Atomic }) {
 		return nil
 	}
 	return []Guarantee{{AllOrNothing, b.ClaimsAny(AllOrNothing), props.Partial(b.Delivery)}}
 }
 
-// inputKindGuarantees returns the guarantees about requested kinds of input.
+// inputKindGuarantees returns the guarantees about unusual records in Hop.With: aborted ones, and those that are sent twice.
 func (b Behaviour) inputKindGuarantees() (all []Guarantee) {
 	if slices.Contains(b.With, model.InputAborted) {
 		all = append(all, Guarantee{noAborted, true, props.AbortedInput(b.Delivery)})
@@ -105,24 +113,31 @@ func (b Behaviour) inputKindGuarantees() (all []Guarantee) {
 	return all
 }
 
-// programGuarantees returns the guarantees of each program. Their claims are such as "billing: at least once".
+// programGuarantees returns the guarantees of each program of a pipeline. Their claims are such as "billing: at least once".
 func (b Behaviour) programGuarantees() (all []Guarantee) {
 	if b.Pipeline == nil {
 		return nil
 	}
 	for _, hop := range b.Pipeline.Hops {
-		add := func(can bool, kind props.Kind, claims ...Claim) {
-			i := slices.IndexFunc(claims, func(c Claim) bool { return slices.Contains(hop.Claims, string(c)) })
-			if can {
-				all = append(all, Guarantee{claimOf(hop.Name, claims[max(i, 0)]), i >= 0, props.OfHop(b.Delivery, hop.Name, kind)})
+		// add adds a guarantee under the first of some claims that the program has. If it has none, that is measured as claims[0].
+		add := func(canJudge bool, kind props.Kind, claims ...Claim) {
+			if !canJudge {
+				return
 			}
+			claim := claims[0]
+			i := slices.IndexFunc(claims, func(c Claim) bool { return slices.Contains(hop.Claims, string(c)) })
+			isClaimed := i >= 0
+			if isClaimed {
+				claim = claims[i]
+			}
+			all = append(all, Guarantee{claimOf(hop.Name, claim), isClaimed, props.OfHop(b.Delivery, hop.Name, kind)})
 		}
-		ids := b.ProgramWrites(hop.Name, HasIDs)
-		totals := b.ProgramWrites(hop.Name, HasTotals)
-		add(ids, props.KindLost, AtLeastOnce, ExactlyOnce)
-		add(ids, props.KindDuplicate, ExactlyOnce, AtMostOnce)
-		add(ids && totals, props.KindTotals, ExactlyOnce)
-		add(!ids && totals, props.KindTotals, ExactlyOnce, AtLeastOnce, AtMostOnce)
+		hasIDs := b.ProgramWrites(hop.Name, HasIDs)
+		hasTotals := b.ProgramWrites(hop.Name, HasTotals)
+		add(hasIDs, props.KindLost, AtLeastOnce, ExactlyOnce)
+		add(hasIDs, props.KindDuplicate, ExactlyOnce, AtMostOnce)
+		add(hasIDs && hasTotals, props.KindTotals, ExactlyOnce)
+		add(!hasIDs && hasTotals, props.KindTotals, ExactlyOnce, AtLeastOnce, AtMostOnce)
 	}
 	return all
 }

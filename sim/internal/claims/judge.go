@@ -8,8 +8,10 @@ import (
 type Judge struct {
 	Behaviour
 	// Profile is computed once. World.Profile adds the parts that can change.
-	Profile           policy.ProgramProfile
-	Baselines         policy.BaselineCache
+	Profile policy.ProgramProfile
+	// Baselines has the baseline of each input that was drawn so far.
+	Baselines policy.BaselineCache
+	// ConfirmedFindings has what the checks of earlier failures and questions have shown.
 	ConfirmedFindings policy.ConfirmedFindings
 }
 

@@ -1,16 +1,16 @@
 package claims
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/internal/message"
 )
+
+// Notes and warnings stand beside the verdict, and do not change it. They say what the test has assumed, and what it cannot see.
 
 // InputNotes say beside a verdict what was assumed about the input, and what was not tried.
 func (b Behaviour) InputNotes() (all []message.Words) {
@@ -31,7 +31,8 @@ func (b Behaviour) InputNotes() (all []message.Words) {
 	return all
 }
 
-// idleRequests names the requests of a sequence for which no loss can be found. One that only reads needs no note.
+// idleRequests returns a note for each HTTP request of a sequence that changes no row with its ID, so that its loss cannot be
+// found. One that only reads needs no note.
 func (b Behaviour) idleRequests() (all []message.Words) {
 	for _, r := range b.Idle() {
 		if !strings.HasPrefix(r, "GET ") && !strings.HasPrefix(r, "HEAD ") {
@@ -42,7 +43,7 @@ func (b Behaviour) idleRequests() (all []message.Words) {
 	return all
 }
 
-// ruleWarnings warns if nothing in a test can see a loss.
+// ruleWarnings warns if nothing in a test can see a loss: no claim does, and each rule also holds if the program writes nothing.
 func (b Behaviour) ruleWarnings() []string {
 	if len(b.Rules) == 0 || len(b.Blind) < len(b.Rules) || b.ClaimsAny(AtLeastOnce, ExactlyOnce) {
 		return nil
@@ -50,9 +51,9 @@ func (b Behaviour) ruleWarnings() []string {
 	return []string{"each rule " + cannotSeeLoss + ". Compare with the input in a rule, or claim at least once"}
 }
 
-// hopWarnings names the programs of which the verdict says nothing.
+// hopWarnings names the programs of a pipeline about which the verdict says nothing.
 func (b Behaviour) hopWarnings() (all []string) {
-	for _, hop := range cmp.Or(b.Pipeline, new(props.Pipeline)).Hops {
+	for _, hop := range b.programs() {
 		if b.UsesBaseline() && !b.ProgramWrites(hop.Name, IsJudged) {
 			all = append(all, hop.Name+" writes nothing that can be judged, so the verdict does not cover what it loses or repeats")
 		}
@@ -60,7 +61,7 @@ func (b Behaviour) hopWarnings() (all []string) {
 	return all
 }
 
-// LaterWarning says that the input has later records.
+// LaterWarning says that the test sends further records with later times, to close the windows of the program.
 func LaterWarning(later *input.Later) string {
 	where := "its timestamp"
 	for _, field := range slices.Sorted(maps.Keys(later.Fields)) {
@@ -70,7 +71,7 @@ func LaterWarning(later *input.Later) string {
 		"%.0f days later in %s. These later records are not judged", later.By.Hours()/24, where)
 }
 
-// Warnings returns those that go with the answers.
+// Warnings returns the warnings that go with the answers.
 func (t *Tally) Warnings() []string {
 	return slices.Concat(t.Behaviour.ruleWarnings(), t.Behaviour.hopWarnings(), t.Seen.Commits.warnings())
 }

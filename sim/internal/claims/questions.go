@@ -7,7 +7,17 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 )
 
-// kindsOf has the kinds of [props.Question].About that leave a claim open.
+// A run leaves a [props.Question] if it is correct only under a guess, such as "Is topic logs a dead-letter topic?". Three fields
+// of a question say what follows from it, from mild to severe:
+//
+//	About    the kinds of property that it leaves open. Their claims are "unknown", which fails only a strict test
+//	Fails    those of About for which any test is "not tested", if they are claimed
+//	Blocks   runs without faults have the question too, so nothing can be tested before it is answered
+//
+// The questions of one run come from [Behaviour.OpenQuestions], or from [QuestionsIn] if a saved history is all there is. Those of
+// all runs come from [Tally.Questions]. Each leaves out what concerns no claim, by [Behaviour.KeepIfClaimed].
+
+// kindsOf has the kinds of property of which each claim consists. A question about one of them leaves the claim open.
 var kindsOf = map[Claim][]props.Kind{
 	AtLeastOnce:  {props.KindLost},
 	AtMostOnce:   {props.KindDuplicate},
@@ -19,16 +29,18 @@ var kindsOf = map[Claim][]props.Kind{
 	SameTotals:   {props.KindTotals},
 }
 
+// concerns reports whether one of some kinds of property is part of a claim.
 func concerns(kinds []props.Kind, c Claim) bool {
 	return slices.ContainsFunc(kinds, func(k props.Kind) bool { return slices.Contains(kindsOf[c], k) })
 }
 
+// claimsConcern reports whether one of some kinds of property is part of any claim of the hop.
 func (b Behaviour) claimsConcern(kinds []props.Kind) bool {
 	return slices.ContainsFunc(b.Claims, func(c string) bool { return concerns(kinds, Claim(c)) })
 }
 
-// QuestionsAboutClaims returns the questions that concern what the hop claims.
-func (b Behaviour) QuestionsAboutClaims(all []props.Question) []props.Question {
+// KeepIfClaimed returns those of some questions that are about a claim of the hop.
+func (b Behaviour) KeepIfClaimed(all []props.Question) []props.Question {
 	return slices.DeleteFunc(slices.Clone(all), func(q props.Question) bool { return !b.claimsConcern(q.About) })
 }
 
@@ -37,21 +49,22 @@ func (b Behaviour) OpenQuestions(h *model.History) []props.Question {
 	if !b.UsesBaseline() {
 		return nil
 	}
-	return b.QuestionsAboutClaims(b.CachedReview(h).Questions)
+	return b.KeepIfClaimed(b.CachedReview(h).Questions)
 }
 
-// QuestionsIn returns the questions that a history of a hop leaves open about its claims.
+// QuestionsIn is [Behaviour.OpenQuestions] for the behaviour that a history has saved. It also asks about databases to which the
+// program commits nothing.
 func QuestionsIn(h *model.History) []props.Question {
 	saved, ok := BehaviourIn(h)
 	if !ok {
 		return nil
 	}
-	return append(saved.OpenQuestions(h), saved.QuestionsAboutClaims(saved.Unwritten(h))...)
+	return append(saved.OpenQuestions(h), saved.KeepIfClaimed(saved.Unwritten(h))...)
 }
 
-// Questions returns the open questions about the claims.
+// Questions returns the questions of all runs so far that are about a claim of the hop.
 func (t *Tally) Questions() []props.Question {
-	return t.Behaviour.QuestionsAboutClaims(t.Seen.Questions)
+	return t.Behaviour.KeepIfClaimed(t.Seen.Questions)
 }
 
 // WhyBlocked says why nothing can be tested before a question is answered, or returns "".
@@ -64,8 +77,8 @@ func (t *Tally) WhyBlocked() string {
 	return ""
 }
 
-// unanswered says which question fails the test, or returns "".
-func (t *Tally) unanswered() string {
+// whyQuestionFails says which question fails the test, or returns "".
+func (t *Tally) whyQuestionFails() string {
 	for _, q := range t.Questions() {
 		if t.Behaviour.Strict || t.Behaviour.claimsConcern(q.Fails) {
 			return "the verdict would rest on a guess. " + q.Asks
@@ -74,19 +87,23 @@ func (t *Tally) unanswered() string {
 	return ""
 }
 
-// withQuestions makes each answer unknown that would hold only by a guess.
-func (t *Tally) withQuestions(all []Answer) []Answer {
+// unknownIfGuessed makes each answer unknown that would hold only by a guess.
+func (t *Tally) unknownIfGuessed(all []Answer) []Answer {
 	for i, a := range all {
-		as := a.Claim
-		if as == SameState && t.Behaviour.ClaimsAny(AtLeastOnce) && !t.Behaviour.HasSink(HasIDs) { // it stands for that claim
-			as = ExactlyOnce
-		}
-		at := slices.IndexFunc(t.Seen.Questions, func(q props.Question) bool { return concerns(q.About, a.Claim) || concerns(q.About, as) })
-		if at >= 0 && a.Verdict == AnswerHeld {
-			all[i].Verdict, all[i].More = AnswerUnknown, ": "+t.Seen.Questions[at].Seen
+		first := slices.IndexFunc(t.Seen.Questions, func(q props.Question) bool { return t.Behaviour.leavesOpen(q, a.Claim) })
+		if first >= 0 && a.Verdict == AnswerHeld {
+			all[i].Verdict, all[i].More = AnswerUnknown, ": "+t.Seen.Questions[first].Seen
 		}
 	}
 	return all
+}
+
+// leavesOpen reports whether the answer for a claim depends on a question.
+func (b Behaviour) leavesOpen(q props.Question, c Claim) bool {
+	// If no sink has IDs, "at least once" is judged by sums, under the name "same state". A loss and a duplicate both change a sum, so
+	// each question about a part of "exactly once" matters then.
+	standsForDelivery := c == SameState && b.ClaimsAny(AtLeastOnce) && !b.HasSink(HasIDs)
+	return concerns(q.About, c) || standsForDelivery && concerns(q.About, ExactlyOnce)
 }
 
 // QuestionWarnings returns one for each question that does not fail the test.

@@ -13,6 +13,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
+// A [props.Holding] describes one sink: what it holds after a run, and how it can be judged. A sink with the IDs of records shows
+// each loss. One without, such as a table of balances, can only be compared with the baseline. This file selects sinks by such
+// traits, as in b.HasSink(HasIDs), and says which of them a claim does not cover.
+
 // PrintedState is the sink with the rows without IDs in a database that `live exec --reset` restores, or of which
 // exactly once is claimed. It is judged like a table.
 const PrintedState = "the state that --sink prints"
@@ -49,7 +53,7 @@ func IsTopicWithIDs(h props.Holding) bool { return h.IDs && h.Kind() == props.To
 // IsTableWithIDs is [HasIDs] for a table, if the input is HTTP requests.
 func IsTableWithIDs(h props.Holding) bool { return h.IDs && h.Atomic && !IsTopicWithIDs(h) }
 
-// SinkNames lists the sinks of results of some kind.
+// SinkNames returns the names of the sinks of results for which such is true, with commas between them.
 func (b Behaviour) SinkNames(such func(props.Holding) bool) string {
 	var names []string
 	for _, h := range b.Holdings {
@@ -60,15 +64,21 @@ func (b Behaviour) SinkNames(such func(props.Holding) bool) string {
 	return strings.Join(names, ", ")
 }
 
-// HasSink reports whether the hop has a sink of results of some kind.
+// HasSink reports whether such is true for some sink of results.
 func (b Behaviour) HasSink(such func(props.Holding) bool) bool { return b.SinkNames(such) != "" }
 
-// ProgramWrites reports whether a hop has a sink of results of some kind.
+// hasSeveralSinks reports whether [Behaviour.SinkNames] lists more than one.
+func (b Behaviour) hasSeveralSinks(such func(props.Holding) bool) bool {
+	return strings.Contains(b.SinkNames(such), ", ")
+}
+
+// ProgramWrites is [Behaviour.HasSink] for one program of a pipeline.
 func (b Behaviour) ProgramWrites(hop string, such func(props.Holding) bool) bool {
 	return b.HasSink(func(h props.Holding) bool { return such(h) && slices.Contains(b.Pipeline.Writes(hop), h.Name) })
 }
 
-// SinksWithoutPaths returns the sinks without their paths.
+// SinksWithoutPaths returns the sinks that are judged, by their Holding.Sink. That name has no path: all folders of the object
+// store are "objects".
 func (b Behaviour) SinksWithoutPaths() (all []string) {
 	for _, h := range b.Holdings {
 		if (h.IDs || h.Compared) && h.Sink != "" && h.Role != props.Ignored {
@@ -96,11 +106,12 @@ func (b Behaviour) Waived() (names []string) {
 	return names
 }
 
-// UnusedSinks returns the stated sinks of results that are not among some sinks.
+// UnusedSinks returns the statements that expect rows in a sink, if seen has no such sink.
 func (b Behaviour) UnusedSinks(seen []props.Holding) []props.Sink {
 	return slices.DeleteFunc(slices.Clone(b.Sinks), func(s props.Sink) bool {
-		return s.Role != props.Results && s.Role != props.Temporary && s.Rows == 0 ||
-			slices.ContainsFunc(seen, func(h props.Holding) bool { return s.Names(h.Name) && (h.IDs || s.Rows == 0) })
+		expectsRows := s.Role == props.Results || s.Role == props.Temporary || s.Rows != 0
+		fits := func(h props.Holding) bool { return s.Names(h.Name) && (h.IDs || s.Rows == 0) } // rows for each record need IDs
+		return !expectsRows || slices.ContainsFunc(seen, fits)
 	})
 }
 
@@ -110,12 +121,12 @@ func (b Behaviour) uncovered(c Claim) string {
 		c = ExactlyOnce
 	}
 	var names []string
-	several := strings.Contains(b.SinkNames(HasIDs), ", ") // a row in one of them hides a loss in another
 	for _, h := range b.Holdings {
+		if h.Role != props.Results {
+			continue
+		}
 		switch {
-		case h.Role != props.Results:
-		case c == AtLeastOnce && (!h.IDs || several && !h.Counted), c == AtMostOnce && (!h.IDs || !h.Counted),
-			c == AllOrNothing && (!h.IDs || !h.Atomic), c == ExactlyOnce && (!IsJudged(h) || IsUncounted(h)):
+		case !b.covers(c, h):
 			names = append(names, inSentence(h))
 		case h.Unsure != "" && (c == AtLeastOnce || c == ExactlyOnce):
 			names = append(names, h.Unsure+" in "+h.Name)
@@ -128,6 +139,21 @@ func (b Behaviour) uncovered(c Claim) string {
 		return ""
 	}
 	return "; it does not cover " + strings.Join(names, ", ")
+}
+
+// covers reports whether a sink of results can show that a claim is broken.
+func (b Behaviour) covers(c Claim, h props.Holding) bool {
+	switch c {
+	case AtLeastOnce: // unless its rows are counted, a row in another sink hides a loss in this one
+		return h.IDs && (h.Counted || !b.hasSeveralSinks(HasIDs))
+	case AtMostOnce:
+		return h.IDs && h.Counted
+	case AllOrNothing:
+		return h.IDs && h.Atomic
+	case ExactlyOnce:
+		return IsJudged(h) && !IsUncounted(h)
+	}
+	return true
 }
 
 // inSentence names a sink. One that only has the name of a call, such as "increment", would read as a verb.

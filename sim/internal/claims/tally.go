@@ -8,7 +8,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 )
 
-// Tally collects what the runs of a hop have shown that broke no claim. A campaign keeps one, and concludes from its answers.
+// Tally collects what the passing runs of a hop have shown: those that broke no claim. A campaign keeps one, and concludes from its answers.
 type Tally struct {
 	Behaviour Behaviour
 	// Baseline is that of Behaviour, or else the campaign's first run without faults.
@@ -17,9 +17,10 @@ type Tally struct {
 	// AcceptsPastEnd says that a commit past the end of the log leaves no doubt.
 	AcceptsPastEnd bool
 
-	// broken has a witness for each property that is not claimed and has broken, by its name.
+	// broken is for the properties that are only measured (World.Measured). It has, by name, a witness for each that has broken: a
+	// sentence that says how.
 	broken map[string]string
-	// unconfirmed has such properties that have held in a replay with the whole baseline.
+	// unconfirmed has those that broke in a run, but then held in its replay with the whole baseline.
 	unconfirmed map[string]bool
 }
 
@@ -31,12 +32,13 @@ type Observations struct {
 	// cannot be read.
 	Doubt  string
 	Unread bool
-	// Faulty are the sinks that the baseline does not have.
+	// Faulty are the sinks that only runs with faults have written to, such as a dead-letter topic.
 	Faulty []props.Holding
-	// Questions are also about what is not claimed.
+	// Questions are all open questions, also those about what is not claimed.
 	Questions []props.Question
-	Hops      programObservations
-	Commits   commitObservations
+	// Hops is for the programs of a pipeline, and Commits has wrong commits.
+	Hops    programObservations
+	Commits commitObservations
 }
 
 // Add adds more to s. The first doubt stays, unless a later one fails the test.
@@ -69,15 +71,21 @@ func (b Behaviour) NewTally() *Tally {
 	return t
 }
 
-// droppedWithoutFaults asks about a sink in which each record has a row in one run without faults, and some record has none in
-// another. That may be a rare race, which no later run shows again. Only this question has Rows as its answer, and does not block.
+// droppedWithoutFaults returns a question for each sink in which all records have a row in one baseline run, but not in another. That
+// may be a rare race, which no later run shows again.
 func (b Behaviour) droppedWithoutFaults() (all []props.Question) {
-	for i := 0; i < len(b.Baseline) && b.HasSink(IsUncounted); i++ {
-		all = append(all, b.OpenQuestions(b.Baseline[i])...)
+	if !b.HasSink(IsUncounted) {
+		return nil
 	}
-	return slices.DeleteFunc(all, func(q props.Question) bool {
-		return q.Blocks || len(q.Yes) == 0 || q.Yes[0].Sink.Rows == 0 || !slices.Contains(q.About, props.KindLost)
-	})
+	for _, h := range b.Baseline {
+		all = append(all, b.OpenQuestions(h)...)
+	}
+	return slices.DeleteFunc(all, func(q props.Question) bool { return !asksAboutDroppedRows(q) })
+}
+
+// asksAboutDroppedRows recognizes such a question. No other one is about a loss, does not block, and is answered by a number of rows.
+func asksAboutDroppedRows(q props.Question) bool {
+	return slices.Contains(q.About, props.KindLost) && !q.Blocks && len(q.Yes) > 0 && q.Yes[0].Sink.Rows != 0
 }
 
 // LostAtOnePace describes a record that is missing in one of the runs without faults, or returns "". No schedule
@@ -94,7 +102,7 @@ func (b Behaviour) LostAtOnePace() string {
 	return b.Doubt
 }
 
-// Add counts a run.
+// Add adds what a passing run shows.
 func (t *Tally) Add(h *model.History) {
 	review := t.Behaviour.CachedReview(h)
 	if review.Compared {
@@ -126,13 +134,14 @@ func (t *Tally) Broke(property, witness string) {
 	}
 }
 
-// Confirm replaces the witness of a property of World.Measured by that of a run which has had all checks.
+// Confirm replaces the witness of a property of World.Measured by that of a replay, in which package policy has confirmed the
+// failure.
 func (t *Tally) Confirm(property, witness string) {
 	delete(t.unconfirmed, property)
 	t.broken[property] = witness
 }
 
-// MarkUnconfirmed notes that a property of World.Measured has held in such a run. Its answer is then "unknown".
+// MarkUnconfirmed notes that such a replay has not confirmed the failure of a property. Its answer is then "unknown".
 func (t *Tally) MarkUnconfirmed(property string) {
 	delete(t.broken, property)
 	t.unconfirmed[property] = true

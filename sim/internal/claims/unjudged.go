@@ -9,17 +9,21 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 )
 
+// A test in which nothing broke is still "not tested" if it had no evidence for a claim. Each function Why... returns one kind of
+// reason for that, or "" if it does not apply.
+
 // WhyUnjudged says why a claim was not judged: data could not be read, no run could be compared, or a question is open.
 func (t *Tally) WhyUnjudged() string {
 	if why := t.WhyBlocked(); why != "" {
 		return why
 	}
 	for _, a := range t.answersIfGuessesHold() {
-		if a.Claimed && a.Verdict == AnswerUnknown && (a.Claim != AtLeastOnce || t.Seen.Unread) {
+		isMildDoubt := a.Claim == AtLeastOnce && !t.Seen.Unread // it makes the answer unknown, but does not fail the test
+		if a.Claimed && a.Verdict == AnswerUnknown && !isMildDoubt {
 			return string(a.Claim) + a.More
 		}
 	}
-	return t.unanswered()
+	return t.whyQuestionFails()
 }
 
 // WhyUnused names a stated sink of results to which no run has written, in a sentence.
@@ -35,7 +39,7 @@ func (t *Tally) WhyUnused() string {
 
 // WhyUntouched names a program that has a claim and has met no fault, in a sentence.
 func (t *Tally) WhyUntouched() string {
-	for _, hop := range cmp.Or(t.Behaviour.Pipeline, new(props.Pipeline)).Hops {
+	for _, hop := range t.Behaviour.programs() {
 		if hop.Claims != nil && t.Seen.Hops.Faults[hop.Name] == 0 {
 			return fmt.Sprintf("%s claims %s, but no fault has struck it. Allow more runs", hop.Name, hop.Claims[0])
 		}
@@ -52,7 +56,8 @@ func (t *Tally) Err() error {
 	return nil
 }
 
-// Undecided says why a history that breaks no property of sim.HopIn has not held either, or returns "".
+// Undecided is for a saved history that breaks no property of sim.HopIn. It says why that run does not count as a pass, or returns
+// "".
 func Undecided(h *model.History) string {
 	saved, ok := BehaviourIn(h)
 	if !ok {

@@ -37,6 +37,20 @@ func (h Hop) check() error {
 			return message.Wrongf("%s: no claim is %q; there are %q", message.ClaimsField, c, all)
 		}
 	}
+	if err := h.checkSinks(); err != nil {
+		return err
+	}
+	for _, address := range slices.Sorted(maps.Keys(h.Fakes)) {
+		if _, twice := h.Servers[address]; twice || h.Fakes[address] == nil {
+			return message.Wrongf("%s: %s is nil, or in Hop.Servers too", message.Field("Fakes", "--web"), address)
+		}
+	}
+	return cmp.Or(h.checkPipeline(), h.checkSource(), h.checkWith(), h.checkRules(), h.checkHealthFields(),
+		scenario.CheckDate(message.DateField, h.Date))
+}
+
+// checkSinks returns an error for a statement in Hop.Sinks that cannot be right.
+func (h Hop) checkSinks() error {
 	for _, s := range h.Sinks {
 		switch roles := []props.Role{props.Results, props.DeadLetters, props.Ignored, props.Temporary}; {
 		case s.Name == "":
@@ -49,12 +63,7 @@ func (h Hop) check() error {
 			return message.Wrongf("%s: %s has %d rows for each record: want 1 or more, and only for results", message.RowsField, s.Name, s.Rows)
 		}
 	}
-	for _, address := range slices.Sorted(maps.Keys(h.Fakes)) {
-		if _, twice := h.Servers[address]; twice || h.Fakes[address] == nil {
-			return message.Wrongf("%s: %s is nil, or in Hop.Servers too", message.Field("Fakes", "--web"), address)
-		}
-	}
-	return cmp.Or(h.checkPipeline(), h.checkSource(), h.checkWith(), h.checkRules(), h.checkHealthFields(), scenario.CheckDate(message.DateField, h.Date))
+	return nil
 }
 
 // The limits of a hop. A run keeps all its events in memory.

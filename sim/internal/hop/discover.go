@@ -56,12 +56,12 @@ func (h Hop) discoverAsStated(name string, play simulate.BaselinePlayer) (Found,
 	runs := newDiscoveryRuns(f.Hop, play)
 	for _, step := range []func(*discoveryRuns, Found) (Found, error){findInput, findEnd, findOutput, findShapes} {
 		f, err = step(runs, f)
-		if errors.Is(err, errNewGroup) {
+		if errors.Is(err, errNewGroup) { // begin again, and this time do not wait for that group: see groups.go
 			h.renewing = runs.renewing
 			return h.discoverAsStated(name, play)
 		}
 		if err != nil {
-			return f, withFuture(explained(err, runs.last), runs, f)
+			return f, withFuture(withLastRun(err, runs.last), runs, f)
 		}
 	}
 	if f.Behaviour.Future, err = findFuture(runs, f); err != nil {
@@ -91,6 +91,7 @@ func (h Hop) beforeAnyRun(name string) (Found, error) {
 func withProperties(f Found) Found {
 	w := &f.World
 	b := &f.Behaviour
+	// By default, a table without IDs must end as in the baseline too: see [claims.SameTotals].
 	if f.Hop.unclaimed && b.HasSink(claims.HasIDs) && b.HasSink(claims.IsTableWithoutIDs) {
 		b.Claims = append(b.Claims, string(claims.SameTotals))
 	}
@@ -103,7 +104,8 @@ func withProperties(f Found) Found {
 	return f
 }
 
-// addEvidence makes a campaign count what shows that it has tested something.
+// addEvidence makes a campaign count what shows that it has tested something: that some run had a crash, how many records were
+// judged, and for each replica in how many runs it has fetched the input.
 func addEvidence(w *scenario.World, b claims.Behaviour) {
 	if !slices.Contains(w.Without, "crash") {
 		w.Sometimes = []props.Sometimes{props.SometimesCrash()}
@@ -111,15 +113,17 @@ func addEvidence(w *scenario.World, b claims.Behaviour) {
 	w.Evidence = []props.Evidence{{Name: scenario.RecordsJudged, Count: func(h *model.History) int { return claims.CountInput(h, b.Topic) }}}
 	for _, name := range w.Procs() {
 		w.Evidence = append(w.Evidence, props.Evidence{Name: name, Count: func(h *model.History) int {
-			reads := slices.ContainsFunc(h.Events(), func(e model.Event) bool {
-				return e.Proc == name && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool {
-					return p.Topic == b.Topic
-				})
-			})
-			if reads {
+			if hasFetched(h, name, b.Topic) {
 				return 1
 			}
 			return 0
 		}})
 	}
+}
+
+// hasFetched reports whether a process has asked for records of a topic.
+func hasFetched(h *model.History, proc, topic string) bool {
+	return slices.ContainsFunc(h.Events(), func(e model.Event) bool {
+		return e.Proc == proc && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Topic == topic })
+	})
 }

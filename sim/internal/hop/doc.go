@@ -18,11 +18,13 @@
 //	which topics and groups it has                  topics.go, reading.go, groups.go for a new group at each start
 //	when it is done with its input                  drained.go by its commits, rest.go without commits
 //	several programs                                pipeline.go
-//	programs that depend on time                    timing.go for slow flushes, windows.go, future.go for dates in the input
+//	programs that flush slowly                      timing.go, and timing_notes.go for what the user is told
+//	programs that depend on times in their input    windows.go, future.go
 //	a reason why it cannot be tested                testable.go, missing_sinks.go, and explain.go for what the error adds
 //	rules                                           rules.go
 //	a world for a saved history                     history.go
 //
-// The command `live run ./pkg` starts the Go test to describe the hop (see live_describe.go), to run its program (see live_process.go), and to
-// check its rules (see live_serve.go). live_refuse.go has what cannot work on real servers.
+// The command `live run ./pkg` starts the Go test to describe the hop (see live_describe.go and live_description.go), to run its
+// program (see live_process.go and live_network.go), and to check its rules (see live_serve.go). live_refuse.go has what cannot work on
+// real servers.
 package hop

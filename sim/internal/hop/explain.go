@@ -12,19 +12,22 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 )
 
+// If discovery fails, its error says what the program did in its last run: how it ended, and what it printed. This file adds that.
+// It also recognizes a program that cannot start twice in one process, which a simulation needs.
+
 // ErrShareGroup is the [verdict.ErrNotTested] of a program that reads in a share group (KIP-932).
 var ErrShareGroup = fmt.Errorf("%w: the program uses a share group, and only consumer groups can be tested", verdict.ErrNotTested)
 
 var errReadsNothing = errors.New("the program reads no topic")
 
-// explained adds to the reason why a program cannot be tested what it did in its last simulated run. Live mode adds
-// its own account, which also has ports and processes.
-func explained(err error, h *model.History) error {
+// withLastRun adds to the reason why a program cannot be tested what it did in its last simulated run h. Live mode adds its own
+// account, which also has ports and processes.
+func withLastRun(err error, h *model.History) error {
 	if h == nil || h.RealTime() || errors.Is(err, simulate.ErrKeepsState) {
 		return err
 	}
-	if kept := startsOnce(h, h); kept != nil { // another test has started it
-		return kept
+	if keepsState := checkCanRestart(h, h); keepsState != nil { // even in its first run, if another test has started it
+		return keepsState
 	}
 	var conduct engine.Conduct
 	var printed []string
@@ -36,7 +39,7 @@ func explained(err error, h *model.History) error {
 		}
 	}
 	text := conduct.Text(printed)
-	if errors.Is(err, errReadsNothing) && ending(h).InGo == "" {
+	if errors.Is(err, errReadsNothing) && whyIdle(h).InGo == "" {
 		text += "\nIf it produces from HTTP requests, set Hop.Request, such as \"POST /orders\""
 	}
 	if limits := engine.NotServedIn(h); len(limits) > 0 {
@@ -45,35 +48,37 @@ func explained(err error, h *model.History) error {
 	return fmt.Errorf("%w%s", err, text)
 }
 
-// registries are package variables of libraries that take a name only once, with the way out.
+// registries are package variables of libraries in which a name can be registered only once. says is a part of the error for a second
+// time, and wayOut is our advice.
 var registries = []struct{ says, wayOut string }{
 	{"duplicate metrics collector", "Begin Run with `prometheus.DefaultRegisterer = prometheus.NewRegistry()`"},
 	{"flag redefined", "With pflag, begin Run with `pflag.CommandLine = pflag.NewFlagSet(\"\", pflag.ExitOnError)`"},
 	{"Register called twice", "Move that call to an init function"},
 }
 
-// startsOnce returns [simulate.ErrKeepsState] if a process of a simulated run has failed because an earlier one has left something
-// in a package variable: it names one of the registries, or it panics before it reads, though it ran in the run before.
-func startsOnce(before, h *model.History) error {
+// checkCanRestart returns [simulate.ErrKeepsState] if a process of the simulated run h has failed because an earlier one has left
+// something in a package variable. That is so if its error is that of one of the registries. It is also so if it panics before it
+// reads anything, although it did not in the run before.
+func checkCanRestart(before, h *model.History) error {
 	if h.RealTime() {
 		return nil
 	}
-	fed := false
-	printed := ""
+	hasRead := false
+	lastPrinted := ""
 	for _, e := range h.Events() {
-		fed = fed || e.Op == "Fetch" || e.Kind == model.Call
+		hasRead = hasRead || e.Op == "Fetch" || e.Kind == model.Call
 		if e.Op == model.Print {
-			printed = e.Note
+			lastPrinted = e.Note
 		}
 		if e.Kind != model.Exit || e.Err == "" {
 			continue
 		}
-		what := model.Printable(e.Err) + "\n  " + model.Printable(printed)
+		what := model.Printable(e.Err) + "\n  " + model.Printable(lastPrinted)
 		if panics(e) {
 			what = model.Printable(e.Err) + "\n    at " + strings.ReplaceAll(e.Note, " < ", "\n    at ")
 		}
 		wayOut := ""
-		if panics(e) && !fed && survived(before) > survived(h) {
+		if panics(e) && !hasRead && countSurvivors(before) > countSurvivors(h) {
 			wayOut = "Reset the variable at the beginning of Run"
 		}
 		for _, r := range registries {
@@ -91,8 +96,8 @@ func startsOnce(before, h *model.History) error {
 
 func panics(e model.Event) bool { return e.Kind == model.Exit && strings.HasPrefix(e.Err, "panic: ") }
 
-// survived counts the processes of a run that did not panic.
-func survived(h *model.History) (n int) {
+// countSurvivors counts the processes of a run that did not panic.
+func countSurvivors(h *model.History) (n int) {
 	for _, e := range h.Events() {
 		if e.Kind == model.Start && e.Proc != engine.Feeder {
 			n++
@@ -103,8 +108,9 @@ func survived(h *model.History) (n int) {
 	return n
 }
 
-// ending says why a program did nothing: its error, or a server or a topic that it did not find.
-func ending(h *model.History) message.Words {
+// whyIdle says why a program did nothing: its error, or a server or a topic that it did not find. The words begin with
+// punctuation, to follow a sentence. They are empty if the run shows no reason.
+func whyIdle(h *model.History) message.Words {
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {

@@ -15,6 +15,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 )
 
+// Hop.Servers and Hop.Fakes stand in for the web services that a program calls. Each run starts them on its simulated network. A
+// server is only a handler, which all runs share. A fake is made anew for each run, and can say at the end what it has stored.
+
 // Fake stands in for a server during one run: see [Hop].Fakes.
 type Fake struct {
 	// Handler answers the requests to the address of the fake. Leave it out for a fake that the program reaches by
@@ -33,12 +36,13 @@ type Tables = map[string]any
 type fakes struct {
 	byAddress map[string]Fake
 	reader    rows.Reader
-	kept      *collect.Collector // for rules, or nil
+	collector *collect.Collector // for rules, or nil
 }
 
-// serve starts the Servers and new Fakes.
-func (h Hop) serve(kept *collect.Collector) any {
-	all := &fakes{make(map[string]Fake), h.reader(), kept}
+// serve starts the Servers and new Fakes for one run. It returns a *scenario.HopFakes, as the value of World.Outside. collector
+// keeps their requests and tables for rules, and is nil if there are none.
+func (h Hop) serve(collector *collect.Collector) any {
+	all := &fakes{make(map[string]Fake), h.reader(), collector}
 	for address, handler := range h.Servers {
 		if handler == nil {
 			handler = http.DefaultServeMux
@@ -57,7 +61,7 @@ func (h Hop) serve(kept *collect.Collector) any {
 		if err != nil {
 			return notStarted(fmt.Errorf("Hop.Servers or Hop.Fakes: %w; want an address such as \"payments:80\"", err))
 		}
-		handler = run.WatchHandler("the handler of "+address, kept.Watch(address, handler))
+		handler = run.WatchHandler("the handler of "+address, collector.Watch(address, handler))
 		go func() { _ = http.Serve(l, handler) }() // until the run closes l
 	}
 	return &scenario.HopFakes{Tables: all.tables}
@@ -68,7 +72,8 @@ func notStarted(err error) *scenario.HopFakes {
 	return &scenario.HopFakes{Tables: func() ([]model.Event, error) { return nil, err }}
 }
 
-// tables reads what the fakes hold.
+// tables returns an event for each table that the fakes hold. Its Key says which calls these rows replace: those to the address of
+// the fake, or all calls by Env.Call.
 func (f *fakes) tables() (all []model.Event, err error) {
 	for _, address := range slices.Sorted(maps.Keys(f.byAddress)) {
 		fake := f.byAddress[address]
@@ -85,8 +90,8 @@ func (f *fakes) tables() (all []model.Event, err error) {
 		}
 		for _, name := range slices.Sorted(maps.Keys(tables)) {
 			e.Sink = model.TableIn(model.SQL, name)
-			if e.Rows, err = f.reader.Table(tables[name]); err == nil && f.kept != nil {
-				err = f.kept.Table(f.reader, name, tables[name])
+			if e.Rows, err = f.reader.Table(tables[name]); err == nil && f.collector != nil {
+				err = f.collector.Table(f.reader, name, tables[name])
 			}
 			if err != nil {
 				return nil, harness.Failed("Holds of the fake "+address, fmt.Errorf("reading table %s: %w", name, err))

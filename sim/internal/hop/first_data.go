@@ -9,6 +9,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
+// "First" data exists before the program starts. Hop.FirstRows names a file of rows that a database gets for each ID of the input.
+// Hop.Objects names a folder with the content of the object store.
+
 // readFirstRows reads the file of Hop.FirstRows. It returns nil if there is none.
 func (h Hop) readFirstRows() (*serve.FirstRows, error) {
 	if h.FirstRows == "" {
@@ -19,7 +22,7 @@ func (h Hop) readFirstRows() (*serve.FirstRows, error) {
 		return nil, message.Wrongf("%s: %w", message.FirstRowsField, err)
 	}
 	text := string(content)
-	if input.Fill(text, rows.ID(0), 0) == input.Fill(text, rows.ID(1), 1) {
+	if hasMark := input.Fill(text, rows.ID(0), 0) != input.Fill(text, rows.ID(1), 1); !hasMark {
 		return nil, message.Wrongf("%s: %s has no {id}, {uuid}, {int} or {n}. Put rows that are the same for all input into the schema",
 			message.FirstRowsField, h.FirstRows)
 	}

@@ -19,6 +19,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
+// A simulation begins in the year 2000, unless Hop.Date says otherwise. So a sample with "created_at": "2024-05-01" lies in its
+// future, and the program may treat it differently than in production. This file finds such dates, runs the program at them, and
+// warns or refuses if it then writes more.
+
 // futureDates returns the times in the input that have not come when their records arrive.
 func futureDates(runs *discoveryRuns, f Found) []dates.Date {
 	if runs.last == nil || runs.last.RealTime() {
@@ -39,13 +43,16 @@ func futureDates(runs *discoveryRuns, f Found) []dates.Date {
 			}
 		}
 	}
-	if f.Hop.Date.IsZero() { // times of that year were made for a simulation, or by its clock
+	if f.Hop.Date.IsZero() { // ignore times in the year 2000: they were made for a simulation, or by its clock
 		now = scenario.FirstDate.AddDate(1, 0, 0)
 	}
-	return dates.Latest(slices.DeleteFunc(all, func(d dates.Date) bool { return !d.Time.After(now) || !justAfter(d).Before(scenario.LastDate) }))
+	return dates.Latest(slices.DeleteFunc(all, func(d dates.Date) bool {
+		canBeSimulated := justAfter(d).Before(scenario.LastDate)
+		return !d.Time.After(now) || !canBeSimulated
+	}))
 }
 
-// justAfter is close to d, because a program may also drop old records.
+// justAfter returns the next full minute after d. A much later time would not do, because a program may also drop old records.
 func justAfter(d dates.Date) time.Time { return d.Time.Truncate(time.Minute).Add(time.Minute) }
 
 // aboutFuture says that d has not come, what follows from that, and what to set.
@@ -55,7 +62,7 @@ func aboutFuture(w scenario.World, d dates.Date, follows string) string {
 		justAfter(d).Format("2006, 1, 2"), justAfter(d).Hour(), justAfter(d).Minute())
 }
 
-// withFuture adds input from the future to an error, as a possible cause.
+// withFuture adds input from the future to an error, as a possible cause. It leaves out a number that may be no time at all.
 func withFuture(err error, runs *discoveryRuns, f Found) error {
 	if all := futureDates(runs, f); len(all) > 0 && all[0].Sure {
 		return message.Errorf("%w\n%s", err, aboutFuture(f.World, all[0], ""))
@@ -77,7 +84,9 @@ func datesToTry(all []dates.Date) []dates.Date {
 	return slices.Concat(past[:min(len(past), most)], near[:min(len(near), most)])
 }
 
-// findFuture runs the program at the dates of its input. What it writes only then would get no faults.
+// findFuture runs the program at the dates of its input, and compares its sinks with those of the baseline. Writes that happen
+// only then would get no faults. The result is a warning if the user has set Hop.Date, a doubt if records only go to another sink,
+// and else an error.
 func findFuture(runs *discoveryRuns, f Found) (future claims.FutureInput, _ error) {
 	all := futureDates(runs, f)
 	if len(all) > 0 && all[0].Sure {
@@ -91,15 +100,15 @@ func findFuture(runs *discoveryRuns, f Found) (future claims.FutureInput, _ erro
 			return future, err
 		}
 		b := f.Behaviour
-		gained := grown(written(b.Delivery, b.Baseline...), written(b.Delivery, then))
-		lost := grown(written(b.Delivery, then), written(b.Delivery, b.Baseline[0]))
-		if gained == "" {
+		gained := grownSink(fullestSinks(b.Delivery, b.Baseline...), fullestSinks(b.Delivery, then))
+		lost := grownSink(fullestSinks(b.Delivery, then), fullestSinks(b.Delivery, b.Baseline[0]))
+		if gained == "" { // no sink has more records at that date
 			continue
 		}
 		future.Warning = aboutFuture(f.World, d,
 			fmt.Sprintf(" After that time the program writes more records to %s, and those writes get no faults now.", gained))
 		switch {
-		case !f.Hop.Date.IsZero(): // the user has chosen
+		case !f.Hop.Date.IsZero(): // the user has chosen the date, so the warning is enough
 		case lost == "" || f.Hop.Strict:
 			return future, message.Errorf("%w: %s\nIf the input is meant to lie in the future, set %s to an earlier date",
 				verdict.ErrNotTested, future.Warning, message.DateField)
@@ -112,11 +121,12 @@ func findFuture(runs *discoveryRuns, f Found) (future claims.FutureInput, _ erro
 	return future, nil
 }
 
-// digits may be a date in the name of a sink.
+// digits are removed from the names of sinks, because they may be a date, as in a folder for each day.
 var digits = regexp.MustCompile(`\d+`)
 
-// written returns the fullest holding of each sink in some runs, by its name without digits.
-func written(d props.Delivery, runs ...*model.History) map[string]props.Holding {
+// fullestSinks returns each sink as it is in that of some runs in which it has the most records. The key is its name without
+// digits.
+func fullestSinks(d props.Delivery, runs ...*model.History) map[string]props.Holding {
 	most := make(map[string]props.Holding)
 	for _, h := range runs {
 		records := make(map[string]int)
@@ -135,8 +145,8 @@ func written(d props.Delivery, runs ...*model.History) map[string]props.Holding 
 	return most
 }
 
-// grown names a sink that has more records after than before, or returns "".
-func grown(before, after map[string]props.Holding) string {
+// grownSink names a sink that has more records after than before, or returns "".
+func grownSink(before, after map[string]props.Holding) string {
 	for _, name := range slices.Sorted(maps.Keys(after)) {
 		if after[name].Records > before[name].Records {
 			return after[name].Name

@@ -13,6 +13,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
+// The records of a hop come from one of three sources: the function Hop.Record, Hop.Generator, whose records can shrink, or the
+// samples of Hop.Input. This file calls the first two. For samples, see samples.go.
+
 // makesRecords reports whether a function makes the records of the input. Otherwise samples do.
 func (h Hop) makesRecords() bool { return h.Record != nil || h.Generator != nil }
 
@@ -29,7 +32,8 @@ func (h Hop) recordsMade(s schedule.Schedule) int {
 	return h.recordsOf(s) + input.ExtraIDs(h.With)
 }
 
-// valuesIn returns the samples of a hop, or else the records of a run. They do not differ by their IDs.
+// valuesIn returns what the input of a run looks like apart from its IDs: the samples, or else its records with each ID replaced
+// by 0.
 func (h Hop) valuesIn(s schedule.Schedule) (all []tap.Raw) {
 	if !h.makesRecords() {
 		return h.source.Samples()
@@ -46,6 +50,7 @@ func (h Hop) valuesIn(s schedule.Schedule) (all []tap.Raw) {
 	return all
 }
 
+// withoutID replaces an ID by 0 in each of its forms: as a UUID, as it is, and as a 32-bit number.
 func withoutID(text []byte, id string) []byte {
 	for _, form := range []string{rows.UUID(id), id, fmt.Sprint(rows.Int32(id))} {
 		text = bytes.ReplaceAll(text, []byte(form), []byte("0"))

@@ -15,9 +15,12 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/health"
 )
 
+// Hop.Health states a liveness probe, such as ":8088/health". The test calls it as Kubernetes would, and restarts a process that
+// fails it. During discovery it restarts nothing, and only notes whether the probe has ever passed.
+
 // withHealthCheck returns the Run of a Go program that gets a liveness probe. statedProbe may be "".
 func withHealthCheck(run func(context.Context) error, statedProbe string) func(context.Context) error {
-	probe, _ := health.Parse(statedProbe) // see checkHealthFields
+	probe, _ := health.Parse(statedProbe) // checkHealthFields reports the error
 	if probe.Port == "" {
 		return run
 	}
@@ -38,11 +41,12 @@ func (h Hop) probedPrograms() []Program {
 func (h Hop) healthChecks() health.Checks {
 	all := make(health.Checks)
 	for _, p := range h.probedPrograms() {
-		all[p.Name], _ = health.Parse(p.Health) // see checkHealthFields
+		all[p.Name], _ = health.Parse(p.Health) // checkHealthFields reports the error
 	}
 	return all
 }
 
+// checkHealthFields returns an error for a probe that cannot be parsed, or that is stated for a whole pipeline.
 func (h Hop) checkHealthFields() error {
 	if h.Health != "" && h.Pipeline != nil {
 		return message.Wrongf("%s is for one program. With %s, state it for each program there", message.HealthField, message.Field("Pipeline", "programs"))
@@ -58,7 +62,7 @@ func (h Hop) checkHealthFields() error {
 // healthResults has, by program, a note that its health check has passed, or else the last note that it has failed.
 type healthResults map[string]*model.Event
 
-// collect returns a runner whose health checks restart nothing, and only add to r.
+// collect returns a player whose health checks restart nothing, and only add their results to r.
 func (r healthResults) collect(play simulate.BaselinePlayer) simulate.BaselinePlayer {
 	return func(w scenario.World, pace simulate.Pace) (*model.History, error) {
 		w.Processes = slices.Clone(w.Processes)

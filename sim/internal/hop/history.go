@@ -18,22 +18,16 @@ import (
 // had input.
 func HopIn(h *model.History) (scenario.World, bool) {
 	if saved, ok := claims.BehaviourIn(h); ok {
-		w := scenario.World{Name: saved.Topic, Hop: scenario.HopSettings{Partitions: 1}}
+		w := scenario.World{Name: saved.Topic, Hop: scenario.HopSettings{Stated: scenario.Stated{Partitions: 1}}} // see World.IsHop
 		w.Properties, w.Measured = saved.Properties()
 		return w, true
 	}
-	topics, groups := reading(h)
+	topics, groups := topicsAndGroups(h)
 	audit := model.Audit(h)
 	for _, topic := range topics {
 		for _, group := range groups {
-			d := props.Delivery{Topic: topic, Group: group}
-			input := slices.ContainsFunc(h.Events(), func(e model.Event) bool {
-				return e.Proc == engine.Feeder && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Topic == topic })
-			})
-			committed := slices.ContainsFunc(audit.Commits, func(c model.GroupOffset) bool {
-				return c.Group == group && c.Topic == topic
-			})
-			if input && committed {
+			if gotInput(h, topic) && hasCommit(audit, group, topic) {
+				d := props.Delivery{Topic: topic, Group: group}
 				return scenario.World{Name: topic, Properties: []props.Property{
 					props.Lost(d), props.Stuck(d), props.Reordered(d), props.Stale(d),
 				}}, true
@@ -41,4 +35,16 @@ func HopIn(h *model.History) (scenario.World, bool) {
 		}
 	}
 	return scenario.World{}, false
+}
+
+// gotInput reports whether the test itself has written to a topic.
+func gotInput(h *model.History, topic string) bool {
+	return slices.ContainsFunc(h.Events(), func(e model.Event) bool {
+		return e.Proc == engine.Feeder && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Topic == topic })
+	})
+}
+
+// hasCommit reports whether a group has an offset for a topic at the end of a run.
+func hasCommit(audit model.Audited, group, topic string) bool {
+	return slices.ContainsFunc(audit.Commits, func(c model.GroupOffset) bool { return c.Group == group && c.Topic == topic })
 }

@@ -23,16 +23,22 @@ import (
 type Hop struct {
 	Settings
 
-	renewing    []renewal     // what it reads in a new group at each start
+	// These follow from the settings.
+
 	source      *input.Source // has the samples
-	anyReplicas bool          // Replicas is the default
-	requested   []string      // the faults that With had
+	anyReplicas bool          // the user has not stated Replicas, so discovery may change it
+	unclaimed   bool          // the user has not stated Claims, so discovery may add some
+	requested   []string      // the faults that With had: see withImplied
 	retries     bool          // With had Retries
-	later       *input.Later  // nil, unless records must close its windows
-	unclaimed   bool          // Claims is the default
-	flood       int           // records in a flood, 0 if Records was stated and the program has no batch to fill
-	timing      policy.Timing // when it flushes, if probes have measured that
-	// makesWholeFloods says that discovery has got all records of a flood. A later panic of Record is then no end of its examples.
+	flood       int           // the number of records in a flood, or 0 if the hop has none
+
+	// Discovery finds these out.
+
+	renewing []renewal     // what it reads in a new group at each start: see groups.go
+	later    *input.Later  // nil, unless further records must close its windows: see windows.go
+	timing   policy.Timing // when it flushes, if it is a slow sink: see timing.go
+	// makesWholeFloods says that Record can make all records of a flood. A panic of it is then a failure, and not the end of its
+	// examples: see flood.go.
 	makesWholeFloods bool
 }
 
@@ -72,11 +78,16 @@ type Settings struct {
 	Strict       bool
 }
 
+// defaultKeys is how many different keys the records have if the user states no input.
+const defaultKeys = 8
+
+// withDefaults returns h with the default of each empty field.
 func (h Hop) withDefaults() Hop {
 	if h.Partitions == 0 {
 		h.Partitions = 2
 	}
-	if h.Records == 0 || h.timing.Batch > 0 { // only a flood shows the flush of a full batch
+	// A stated number of records rules out a flood, unless the program flushes by size: only a flood fills its batches.
+	if h.Records == 0 || h.timing.Batch > 0 {
 		h.flood = input.FloodSize(int(h.Partitions))
 	}
 	if h.Records == 0 {
@@ -93,7 +104,7 @@ func (h Hop) withDefaults() Hop {
 	}
 	if !h.makesRecords() && len(h.Input) == 0 {
 		h.Record = func(id string, rng *rand.Rand) scenario.Input {
-			return scenario.Input{Key: fmt.Appendf(nil, "key-%d", rng.IntN(8)), Value: fmt.Appendf(nil, `{"id":%q}`, id)}
+			return scenario.Input{Key: fmt.Appendf(nil, "key-%d", rng.IntN(defaultKeys)), Value: fmt.Appendf(nil, `{"id":%q}`, id)}
 		}
 	}
 	return h.withImplied()
@@ -104,7 +115,8 @@ func (h Hop) world(name string) scenario.World {
 	w := scenario.World{
 		Name: name, Services: h.Services, Date: h.Date,
 		Hop: scenario.HopSettings{
-			Partitions: h.Partitions, RequestedFaults: h.requested, Outage: h.Outage, Timing: h.timing, InputTiming: h.timing, Health: h.healthChecks(),
+			Stated: scenario.Stated{Partitions: h.Partitions, RequestedFaults: h.requested, Outage: h.Outage, Health: h.healthChecks()},
+			Timing: h.timing, InputTiming: h.timing,
 		},
 		Processes: h.processes(),
 		Naming:    NamingBy(h.reader()),

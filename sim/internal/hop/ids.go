@@ -9,13 +9,16 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// The test puts a unique ID into each input record, and looks for it in all that the program writes. A [rows.Reader] does that. It
+// must know how many IDs a run can have, so that it takes no other number for one.
+
 // reader returns what finds the IDs of the input in the rows that the program writes.
 func (h Hop) reader() rows.Reader {
 	count := h.mostRecords() + input.ExtraIDs(h.With)
 	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true, Keys: h.Keys()}.With(h.schemas())
 }
 
-// NamingBy returns the naming of a world whose records have the IDs of a [Hop].
+// NamingBy returns the functions by which a world finds the IDs of a [Hop] in records and objects, all from r.
 func NamingBy(r rows.Reader) scenario.Naming {
 	return scenario.Naming{Identify: r.Identify, Describe: r.Describe, Rows: &r}
 }

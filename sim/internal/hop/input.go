@@ -12,6 +12,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
+// This file makes World.Input of a hop. A schedule chooses the shape of the input, such as bursts or a flood. Without one it is
+// steady: one record after the other. Package input does the work, by an [input.Plan].
+
 // The input begins when the program has had time to join its group. Steady records are inputGap apart.
 const inputBegins, inputGap = 5 * time.Second, 500 * time.Millisecond
 
@@ -31,6 +34,7 @@ func (h Hop) shaped(topic string, s schedule.Schedule) func(*rand.Rand) []scenar
 	}
 }
 
+// plan describes the input for a schedule: how many records there are, when they come, and how each is made.
 func (h Hop) plan(topic string, s schedule.Schedule, rng *rand.Rand) input.Plan {
 	timing := policy.TimingOf(s)
 	p := input.Plan{
@@ -51,7 +55,8 @@ func (h Hop) plan(topic string, s schedule.Schedule, rng *rand.Rand) input.Plan 
 	return p
 }
 
-// recordsOf returns how many records a schedule has. It may have been made when the program had a larger batch.
+// recordsOf returns how many records the run of a schedule has. That is at most mostRecords, even if the schedule was saved when
+// the program had a larger batch.
 func (h Hop) recordsOf(s schedule.Schedule) int {
 	return min(h.recordsFor(s.Input, policy.TimingOf(s)), h.mostRecords())
 }

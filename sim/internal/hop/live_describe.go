@@ -10,115 +10,44 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
-	"github.com/hopcheck/hopcheck/sim/input"
-	"github.com/hopcheck/hopcheck/sim/internal/claims"
-	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
-	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/support/policy"
-	"github.com/hopcheck/hopcheck/sim/support/protect"
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
-// HopDescription is what check.CheckHop finds out about a program in runs without faults: see [DescribeEnv].
-type HopDescription struct {
-	Name     string
-	Topics   []scenario.Topic
-	Groups   []string
-	Replicas int
-	Claims   []claims.Claim
-	Delivery props.Delivery
-	Ordered  bool
-	Schedule schedule.Schedule `json:",omitzero"` // an empty one cannot be read back
-	Traffic  scenario.Traffic
-	Without  []string
-	Hangs    bool `json:",omitempty"` // see [scenario.Hang]
-	IDs      int  // how many were given out
-	// Requested are the faults in [Hop].With. An earlier release sets and reads only Hangs.
-	Requested []string `json:",omitempty"`
-	// Outage is as in [Hop].
-	Outage time.Duration `json:",omitempty"`
-	// Health is as in [Hop].
-	Health string `json:",omitempty"`
-	// Timing is what the simulation has measured.
-	Timing policy.Timing `json:",omitzero"`
-	// Services are those of the hop as JSON, by their protocols.
-	Services map[string]json.RawMessage
-	// Holdings are as in sim.FoundHop. Doubt is set if a run without faults lacks a record that the others have.
-	Holdings []props.Holding
-	Doubt    string
-	// These two are as in the bounds of a campaign.Report.
-	NotProtected, ProtectionUnknown []string `json:",omitempty"`
+// `live run ./pkg` first starts the Go test with the variable [DescribeEnv]. CheckHop then tests nothing. It simulates the program
+// without faults, and writes what it has found into that file: see [HopDescription].
 
-	// If one of these is set, the fields above are not. Calls is how often the test calls CheckHop, if that is more
-	// than once. NotTested is the text of an [verdict.ErrNotTested].
-	Calls     int
-	NotTested string
-}
-
-// World returns a world that can judge runs on real servers. It does not have the program, so it cannot run.
-func (d HopDescription) World() scenario.World {
-	h := Hop{
-		Settings:  Settings{Claims: d.Claims, Replicas: d.Replicas, Without: d.Without, Outage: d.Outage, Health: d.Health},
-		requested: d.Requested, timing: d.Timing,
-	}
-	if d.Hangs {
-		h.requested = collection.Including(h.requested, scenario.Hang)
-	}
-	w := h.Draft(d.Name)
-	w.Topics = d.Topics
-	w.Groups = d.Groups
-	w.Naming = NamingBy(rows.Reader{Count: d.IDs, Small: d.IDs > 0})
-	w.Drained = drained(d.Groups, d.Delivery.Topic, d.Delivery.Reads, d.Timing.MayWait())
-	if d.Delivery.Rest > 0 {
-		w.Drained = func(*model.View) bool { return true }
-		w.Rest = engine.Patience{Long: d.Delivery.Rest}.Full()
-	}
-	if len(d.Delivery.With) > 0 {
-		w.Classify = input.Classify
-	}
-	behaviour := claims.Behaviour{Delivery: d.Delivery, Holdings: d.Holdings, HasOrder: d.Ordered, Doubt: d.Doubt, Timing: d.Timing}
-	behaviour.Protection = protect.Findings{Unprotected: d.NotProtected, Unknown: d.ProtectionUnknown}
-	if d.Holdings == nil { // the test was built with an earlier release
-		behaviour.Holdings = d.Delivery.Account(new(model.History)).Sinks
-	}
-	if len(behaviour.Claims) == 0 {
-		behaviour.Claims = claims.Names(d.Claims)
-	}
-	w.Properties, w.Measured = behaviour.Properties()
-	w.Hop.Judge = claims.NewJudge(behaviour)
-	w.Closing = func(h *model.History) []model.Event { return []model.Event{behaviour.Note(h)} }
-	return w
-}
-
-// descriptionFile is the file that [DescribeEnv] names.
+// descriptionFile is the content of the file that [DescribeEnv] names. Staging has what only the real servers need.
 type descriptionFile struct {
 	HopDescription
 	Staging staging.Description
 }
 
-// describing counts the calls of describe.
-var describing int
+// describeCalls counts the calls of [Hop.Describe].
+var describeCalls int
 
-// Describe does what `live run` asks of the test. On real servers only the first call of CheckHop runs, so a second one must
-// not be described in its place. options returns what the options of that call have set.
+// The file descriptors of the pipes that `live run` passes to the test for [Hop.serveLive].
+const requestsFD, responsesFD = 3, 4
+
+// Describe writes the description of the hop to path, or why `live run` cannot test it. With [staging.Serve], it answers the
+// requests of that command instead. options returns what the options of CheckHop have set.
+//
+// On real servers only the first call of CheckHop in a test runs. So a later call only writes how many there were.
 func (h Hop) Describe(t *testing.T, path string, options func() (staging.Description, error)) {
 	t.Helper()
 	var about descriptionFile
 	var err error
-	describing++
+	describeCalls++
 	switch {
-	case describing > 1:
-		about.Calls = describing
+	case describeCalls > 1:
+		about.Calls = describeCalls
 	case os.Getenv(staging.Env) == staging.Serve:
-		if err := h.serveLive(t, os.NewFile(3, "requests"), os.NewFile(4, "responses")); err != nil {
+		if err := h.serveLive(t, os.NewFile(requestsFD, "requests"), os.NewFile(responsesFD, "responses")); err != nil {
 			t.Fatal(err)
 		}
 		return
@@ -164,8 +93,8 @@ func (h Hop) description(t *testing.T, options func() (staging.Description, erro
 	if err := refuseSinks(b); err != nil {
 		return about, err
 	}
-	if b.Rest > 0 && h.Rest == 0 {
-		b.Rest = max(w.Hop.Patience(realRest.Long), w.Rest.Short)
+	if b.Rest > 0 && h.Rest == 0 { // the rest of a simulation would take too long on the real clock
+		b.Rest = max(w.Hop.ExtendWait(realRest.Long), w.Rest.Short)
 	}
 	if about.Staging.First, err = engine.FirstObjects(h.Objects); err != nil {
 		return about, err
@@ -195,7 +124,8 @@ func (h Hop) description(t *testing.T, options func() (staging.Description, erro
 	return about, err
 }
 
-// addBaseline adds the input of the schedule, and what runs without faults make of it.
+// addBaseline adds the input of the schedule, and what runs without faults make of it. With Hop.Date, it returns a [Refusal] if
+// the program has other results today.
 func (about *descriptionFile) addBaseline(t *testing.T, w scenario.World) error {
 	backend, err := simulate.NewBackend(t, w, about.Schedule)
 	if err != nil {
@@ -213,7 +143,7 @@ func (about *descriptionFile) addBaseline(t *testing.T, w scenario.World) error 
 	}
 	about.Delivery.Reference = reference
 	for _, h := range finished {
-		if w.Hop.EndWait > 0 {
+		if writesAfterCommit := w.Hop.EndWait > 0; writesAfterCommit {
 			about.Staging.Pause = max(about.Staging.Pause, engine.Patience{}.After(h).Pause)
 		}
 	}

@@ -12,6 +12,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
+// Some things work only in a simulation. `live run ./pkg` refuses a test that needs them, and says what to do instead. It must not
+// pass after it has tested less than the test states.
+
 // Refusal names something that a test states, and that `live run ./pkg` cannot do.
 type Refusal struct{ What, Advice string }
 
@@ -23,7 +26,9 @@ func (r Refusal) Error() string {
 // refuseFields returns a refusal for the first field that cannot work on real servers.
 func (h Hop) refuseFields() error {
 	const upgrade = "install the command `live` of the release that the test has"
+	// An earlier release of `live` does not set these variables, and would ignore the fields.
 	earlierLive := os.Getenv(staging.Env) == ""
+	liveLacksObjects := os.Getenv(staging.FirstEnv) == ""
 	for _, field := range []struct {
 		refused bool
 		Refusal
@@ -37,7 +42,7 @@ func (h Hop) refuseFields() error {
 		{slices.Contains(h.Changes, schedule.ExpiresOffsets), Refusal{`"expires-offsets" in Hop.Changes`, "it takes a week on real brokers"}},
 		{earlierLive && len(h.Rules) > 0, Refusal{"Hop.Rules", upgrade}},
 		{earlierLive && h.Relay != nil, Refusal{"Hop.Relay", upgrade}},
-		{os.Getenv(staging.FirstEnv) == "" && h.Objects != "", Refusal{"Hop.Objects", upgrade}},
+		{liveLacksObjects && h.Objects != "", Refusal{"Hop.Objects", upgrade}},
 	} {
 		if field.refused {
 			return field.Refusal
@@ -46,14 +51,15 @@ func (h Hop) refuseFields() error {
 	return nil
 }
 
-// refuseSinks returns a refusal for a sink that no audit of real servers can read, or that is written only after later records.
+// refuseSinks returns a refusal for a sink that cannot be read on real servers, or that is written only after later records: see
+// windows.go.
 func refuseSinks(b claims.Behaviour) error {
 	if b.LaterRecords != nil {
 		return Refusal{"windows of event time", "test the binary of the program by `live exec`"}
 	}
 	for _, sink := range b.SinksWithoutPaths() {
-		served := slices.ContainsFunc(b.Holdings, func(h props.Holding) bool { return h.Sink == sink && h.Database })
-		if kind, _ := props.SplitSink(sink); !served && sink != "objects" && kind != props.TopicSink {
+		isDatabase := slices.ContainsFunc(b.Holdings, func(h props.Holding) bool { return h.Sink == sink && h.Database })
+		if kind, _ := props.SplitSink(sink); !isDatabase && sink != "objects" && kind != props.TopicSink {
 			return Refusal{"writes to " + sink, "only a simulation sees them"}
 		}
 	}
@@ -65,9 +71,10 @@ func refuseDate(d props.Delivery, atDate, today *model.History) error {
 	same := []props.Property{
 		props.Lost(d), props.Duplicate(d), props.SameTotals(d), props.SameValues(d), props.Stuck(d),
 	}
-	then := written(d, atDate)
-	now := written(d, today)
-	if grown(then, now)+grown(now, then) == "" && len(props.Judge(today, same)) <= len(props.Judge(atDate, same)) {
+	then := fullestSinks(d, atDate)
+	now := fullestSinks(d, today)
+	hasSameSinks := grownSink(then, now) == "" && grownSink(now, then) == ""
+	if hasSameSinks && len(props.Judge(today, same)) <= len(props.Judge(atDate, same)) {
 		return nil
 	}
 	return Refusal{"Hop.Date", "real servers have the real clock, and the program has other results today than at that date. " +

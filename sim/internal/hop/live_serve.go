@@ -18,8 +18,11 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
-// serveLive does for `live run ./pkg` what only the test can do: see [staging.Serve]. Rules are its Go code, and runs in a
-// given order need its simulation.
+// While `live run ./pkg` tests a program, it keeps one process of the Go test as a server, and talks to it over two pipes in gob.
+// Each [staging.Request] asks for one of two things: to check the rules for a real run, or to simulate a baseline run that gets
+// its records in a given order. Each response has a history, or an error.
+
+// serveLive answers requests until from ends. It runs discovery only when the first request needs the world.
 func (h Hop) serveLive(t *testing.T, from io.Reader, to io.Writer) error {
 	requests := gob.NewDecoder(from)
 	responses := gob.NewEncoder(to)
@@ -55,6 +58,7 @@ func responseOf(h *model.History, err error) staging.Response {
 	return staging.Response{History: text.Bytes()}
 }
 
+// ruleResults checks the rules for a run, and returns their results as the events of a history.
 func ruleResults(rules []rule.Rule, run *rule.Run) (*model.History, error) {
 	events, err := collect.Judge(context.Background(), rules, run)
 	results := new(model.History)

@@ -13,6 +13,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 )
 
+// If each write to a sink fails even without faults, the baseline has no rows there, and the test would pass without that sink.
+// The usual reasons are a missing topic or schema. This file refuses such a test, and says what to add.
+
 // checkSinksWork returns an error if a sink has never worked without faults. No later run would miss its rows.
 func checkSinksWork(b claims.Behaviour) error {
 	for _, h := range b.Baseline {
@@ -32,7 +35,7 @@ func checkSinksWork(b claims.Behaviour) error {
 	return nil
 }
 
-// createTopic says how a program gets a topic. The name may be "".
+// createTopic returns the advice on how to get a topic created. The name may be "".
 func createTopic(name string) message.Words {
 	const why = "The test creates a topic only if the program asks for it by name. To create it, add "
 	sink := "topic " + cmp.Or(name, "NAME")

@@ -17,6 +17,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 )
 
+// Hop.Pipeline has several programs, of which the first gets the input, and the others read what an earlier one writes. This file
+// has the parts of discovery that differ for them: when a run can end, and which program reads from which.
+
 // Program is one of [Hop].Pipeline.
 type Program struct {
 	// Name has lower case letters, digits and "-". Its processes are "billing/0" and so on.
@@ -55,9 +58,12 @@ func (h Hop) checkPipeline() error {
 // findRestOfPipeline is [findRest] for several programs. They are judged at rest, because no one commit says that a record has
 // passed them all.
 func findRestOfPipeline(runs *discoveryRuns, f Found) (_ Found, err error) {
-	for known, i := -1, 0; i < 2; i++ { // a group gets its first offsets only for topics that are known
-		reads, _ := reading(runs.last)
-		if len(reads) <= known {
+	// A group gets its first offsets only for topics that the world has. So run again if a run shows further topics.
+	const mostRuns = 2
+	knownTopics := -1 // so that the first run is always played
+	for range mostRuns {
+		reads, _ := topicsAndGroups(runs.last)
+		if len(reads) <= knownTopics {
 			break
 		}
 		for _, topic := range reads {
@@ -66,14 +72,14 @@ func findRestOfPipeline(runs *discoveryRuns, f Found) (_ Found, err error) {
 		if f, err = findRest(runs, f, nil); err != nil {
 			return f, err
 		}
-		known = len(reads)
+		knownTopics = len(reads)
 	}
 	if runs.last.RealTime() && f.Hop.Rest == 0 && stillWorking(runs.last) { // that run had only a short rest
 		if f, err = findRest(runs, f, allCommitted(model.Audit(runs.last).Commits, f.Behaviour.Topic)); err != nil {
 			return f, err
 		}
 	}
-	f.Behaviour.Reads = ownTopics(runs.last, f.Behaviour.Topic)
+	f.Behaviour.Reads = privateTopics(runs.last, f.Behaviour.Topic)
 	f.World.Drained = allCommitted(model.Audit(runs.last).Commits, f.Behaviour.Topic)
 	return f, nil
 }
@@ -85,28 +91,30 @@ func stillWorking(h *model.History) bool {
 		program, topic string
 		partition      int32
 	}
-	next := make(map[reader]int64)
-	owes := make(map[string]bool)
+	nextOffset := make(map[reader]int64) // the first one that it has not got
+	owesWrite := make(map[string]bool)   // by program: it has got records since its last write
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		program := props.HopOf(e.Proc)
 		if e.Op == "Produce" || e.Kind == model.Call && e.Meaning().Does != model.Reads {
-			owes[program] = false
+			owesWrite[program] = false
+		}
+		if e.Op != "Fetch" {
+			continue
 		}
 		for _, p := range e.Parts {
 			switch at := (reader{program, p.Topic, p.Partition}); {
-			case e.Op != "Fetch":
 			case e.Kind == model.Request:
-				next[at] = max(next[at], p.Offset)
+				nextOffset[at] = max(nextOffset[at], p.Offset)
 			case len(p.Records) > 0:
-				next[at] = max(next[at], p.Records[len(p.Records)-1].Offset+1)
-				owes[program] = true
+				nextOffset[at] = max(nextOffset[at], p.Records[len(p.Records)-1].Offset+1)
+				owesWrite[program] = true
 			}
 		}
 	}
 	audit := model.Audit(h)
-	for at, offset := range next {
-		if owes[at.program] {
+	for at, offset := range nextOffset {
+		if owesWrite[at.program] {
 			return true
 		}
 		if log := audit.Log(at.topic, at.partition); log != nil {
@@ -120,8 +128,8 @@ func stillWorking(h *model.History) bool {
 	return false
 }
 
-// ownTopics returns those that only one program reads and writes, such as one for retries.
-func ownTopics(h *model.History, inputTopic string) []string {
+// privateTopics returns the topics that only one program reads and writes, such as one for retries. Their records are no results.
+func privateTopics(h *model.History, inputTopic string) []string {
 	users := make(map[string][]string) // by topic
 	for _, x := range model.Requests(h, "Produce", "Fetch") {
 		for _, p := range x.Request.Parts {
@@ -129,12 +137,14 @@ func ownTopics(h *model.History, inputTopic string) []string {
 		}
 	}
 	audit := model.Audit(h)
-	return slices.DeleteFunc(passedThrough(h, inputTopic), func(topic string) bool {
+	return slices.DeleteFunc(otherCommittedTopics(h, inputTopic), func(topic string) bool {
 		written := slices.ContainsFunc(audit.Topic(topic), func(l model.Log) bool { return l.End > 0 })
-		return len(users[topic]) > 1 || !written && !ownName.MatchString(topic) // another program may write it after a fault
+		mayGetOtherWriter := !written && !ownName.MatchString(topic) // another program may write it after a fault
+		return len(users[topic]) > 1 || mayGetOtherWriter
 	})
 }
 
+// claimsForPrograms reports whether some program of the pipeline has claims of its own.
 func (h Hop) claimsForPrograms() bool {
 	return slices.ContainsFunc(h.Pipeline, func(p Program) bool { return len(p.Claims) > 0 })
 }
@@ -155,7 +165,7 @@ func connectPrograms(programs []Program, b claims.Behaviour, h *model.History) (
 		if b.ProgramWrites(p.Name, claims.IsJudged) || p.Claims == nil {
 			continue
 		}
-		reads, _ := readingOf(h, p.Name)
+		reads, _ := topicsAndGroupsOf(h, p.Name)
 		return b.Pipeline, fmt.Errorf("%w: %s writes nothing that can be judged, in a run without faults. It reads %s. Give it its databases and "+
 			"web services, or take back its claim\nwithout faults:%s", verdict.ErrNotTested, p.Name, cmp.Or(strings.Join(reads, " and "), "no topic"),
 			props.HoldingLines(b.Holdings))

@@ -17,6 +17,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/request"
 )
 
+// With Hop.Request, the program is a producer: its input is HTTP requests, such as "POST /orders", and not records of a topic.
+// This file checks the settings of such a hop and its answers, and finds its default claim. requests.go sends the requests.
+
 // checkSource returns an error for fields that do not fit the kind of input.
 func (h Hop) checkSource() error {
 	switch {
@@ -46,11 +49,13 @@ func orderedRequests(f Found) (*request.Template, error) {
 	if f.Hop.Request == "" || !f.Behaviour.ClaimsAny(claims.InOrder, claims.LatestWins) {
 		return nil, nil
 	}
-	t, _ := request.Parse(f.Hop.Request) // see checkSource
-	counted := len(f.Hop.Input) > 0 && strings.Contains(fmt.Sprint(f.Hop.Input[0].Value, f.Hop.Input[0].Headers), "{n}")
+	t, _ := request.Parse(f.Hop.Request) // checkSource reports the error
+	// The mark {n} stands for the key.
+	markInSample := len(f.Hop.Input) > 0 && strings.Contains(fmt.Sprint(f.Hop.Input[0].Value, f.Hop.Input[0].Headers), "{n}")
 	for _, in := range f.World.Input(rand.New(rand.NewPCG(1, 1))) {
-		key, marked := t.Key("", in.Key)
-		if len(key) == 0 || !marked && !counted && !bytes.Contains(fmt.Appendf(nil, "%s %s", in.Value, in.Headers), key) {
+		key, markInRequest := t.Key("", in.Key)
+		programSeesKey := markInRequest || markInSample || bytes.Contains(fmt.Appendf(nil, "%s %s", in.Value, in.Headers), key)
+		if len(key) == 0 || !programSeesKey {
 			return nil, message.Wrongf(`%s: only requests with the same key have an order. Put the mark {n} where the key is, as in `+
 				`{"id":"{id}","customer":"c-{n}"}, or give each record a key that is also in its value`, message.ClaimsField)
 		}
@@ -58,28 +63,28 @@ func orderedRequests(f Found) (*request.Template, error) {
 	return &t, nil
 }
 
-// accepts returns an error if a program has accepted no request in a run, or only the first of many.
-func accepts(h *model.History) error {
+// checkAcceptsRequests returns an error if a program has accepted no request in a run, or only the first of many.
+func checkAcceptsRequests(h *model.History) error {
 	accepted := 0
 	refused := 0
-	first := ""
+	firstRefusal := ""
 	for n := range model.Notes(h, "answer") {
 		if nth, of := n.Event.InSequence(); n.Event.Outcome != model.Done {
-			refused = refused + 1
-			first = cmp.Or(first, n.Event.Note)
-		} else if nth == of {
+			refused++
+			firstRefusal = cmp.Or(firstRefusal, n.Event.Note)
+		} else if nth == of { // a sequence counts when its last request is accepted
 			accepted++
 		}
 	}
 	if accepted > 1 || accepted > refused {
 		return nil
 	}
-	if err := breaksOff(h); err != nil {
+	if err := checkSequencesFinish(h); err != nil {
 		return err
 	}
-	answer := message.Wordsf("%s", model.Printable(first))
-	if first == "" {
-		answer = message.Wordsf("nothing%s", ending(h))
+	answer := message.Wordsf("%s", model.Printable(firstRefusal))
+	if firstRefusal == "" {
+		answer = message.Wordsf("nothing%s", whyIdle(h))
 	}
 	return message.Errorf("%w: %d of %d requests got 2xx in a run without faults. The program answered %s", verdict.ErrNotTested,
 		accepted, claims.CountInput(h, model.HTTPRequests), answer)

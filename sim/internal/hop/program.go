@@ -14,6 +14,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
+// This file turns Hop.Run into the processes of a world. It wraps that function in up to three layers: serving sends it HTTP
+// requests, withHealthCheck probes it, and run gives it its Env. Each layer replaces Run in a copy of the hop.
+
 // processes returns the program, and its relay if it has one.
 func (h Hop) processes() []scenario.Process {
 	if h.Pipeline != nil {
@@ -46,9 +49,9 @@ func (h Hop) pipelineProcesses() (all []scenario.Process) {
 	return all
 }
 
-// serving returns Run of a simulated program that gets requests.
+// serving returns a Run that also sends the program its HTTP requests, in a simulation.
 func (h Hop) serving() func(context.Context) error {
-	t, _ := request.Parse(h.Request) // see checkSource
+	t, _ := request.Parse(h.Request) // checkSource reports the error
 	return func(ctx context.Context) error {
 		go SendRequests(ctx, t, func() (net.Conn, error) { return scenario.OwnPorts(scenario.EnvOf(ctx))(t.Port) })
 		return h.Run(ctx)
@@ -67,7 +70,9 @@ func (h Hop) run(ctx context.Context, env scenario.Env) error {
 	return h.Run(scenario.WithEnv(ctx, env))
 }
 
-// describeCall adds to the event of a call what it writes. A call without IDs has rows only if it says what it does.
+// describeCall completes the event of a call that the program makes by Env.Call. It names the sink, and finds the IDs and rows in
+// the Key and the Note, unless the caller has stated them. A call without IDs has rows only if it says that it adds or replaces
+// something.
 func describeCall(r rows.Reader, e *model.Event) error {
 	if e.Does != "" && !slices.Contains(model.Actions(), e.Does) {
 		return fmt.Errorf("the call %s does %q: want one of %q", e.Op, e.Does, model.Actions())

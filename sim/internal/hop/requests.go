@@ -11,12 +11,16 @@ import (
 	"github.com/hopcheck/hopcheck/sim/request"
 )
 
+// With Hop.Request, the input is HTTP requests. Each process has a client beside it, which takes requests from Env.Inbox, sends
+// them to the port of that process, and reports each outcome back.
+
 const (
 	// A process gets its first requests one by one, so that they are alike in all runs, and then several at once.
 	firstRequests, requestsAtOnce = 3, 4
-	// afterRefusal keeps a short fault from using up all requests.
+	// afterRefusal is the pause after a request without 2xx. It keeps a short fault from using up all requests.
 	afterRefusal = 250 * time.Millisecond
-	listenEvery  = 50 * time.Millisecond
+	// listenEvery is how often the client tries whether the process listens.
+	listenEvery = 50 * time.Millisecond
 )
 
 // SendRequests sends a process of a hop its share of the HTTP requests, as soon as it listens. Pass the context of
@@ -27,7 +31,7 @@ func SendRequests(ctx context.Context, t request.Template, dial request.Dial) {
 		return
 	}
 	env.Report(model.Listens, nil, "")
-	busy := make(chan struct{}, requestsAtOnce)
+	busy := make(chan struct{}, requestsAtOnce) // has an element for each open request
 	send := func(a scenario.Ask) {
 		o := t.SendNext(dial, (*engine.Ask)(&a))
 		env.Inbox.Answer(a, o)
@@ -49,6 +53,7 @@ func SendRequests(ctx context.Context, t request.Template, dial request.Dial) {
 	}
 }
 
+// awaitListener waits until the process listens. It returns false if ctx ends first.
 func awaitListener(ctx context.Context, dial request.Dial) bool {
 	for {
 		select {

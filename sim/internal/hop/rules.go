@@ -16,6 +16,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
+// A rule is the user's own query or function, which checks the result of each run. A weak rule would pass in silence. So after
+// discovery, package protect tries each: whether it also holds if the program writes nothing (it is then "blind"), and whether any
+// rule or claim misses the rows of each write.
+
 // checkRules returns an error for a mistake in Hop.Rules.
 func (h Hop) checkRules() error {
 	if err := collect.Check(h.Rules); err != nil {
@@ -36,7 +40,7 @@ func ruleNames(rules []rule.Rule) (names []string) {
 	return names
 }
 
-// findUnprotected finds the rules that cannot see a loss, and the writes that nothing protects.
+// findUnprotected finds the blind rules, and the writes whose loss no rule and no claim would notice.
 func findUnprotected(t *testing.T, f Found) (_ Found, err error) {
 	b := &f.Behaviour
 	w := f.World.WithDefaults()
@@ -44,7 +48,7 @@ func findUnprotected(t *testing.T, f Found) (_ Found, err error) {
 		Runs: b.Baseline, Delivery: b.Delivery, Holdings: b.Holdings, Procs: w.Procs(), Claimed: w.Properties, Questions: b.OpenQuestions,
 		Rules: w.Hop.Rules,
 	}
-	test.Play = func(withProgram bool, look func(protect.End)) error {
+	test.Play = func(withProgram bool, atEnd func(protect.End)) error {
 		w := w
 		if !withProgram {
 			w = withoutProgram(w)
@@ -52,7 +56,7 @@ func findUnprotected(t *testing.T, f Found) (_ Found, err error) {
 			w.Hop.EndWaitAfterFaults = engine.LongSettle
 		}
 		_, err := simulate.PlayForRules(t, w, w.BaselineSchedule(1), func(end protect.End) error {
-			look(end)
+			atEnd(end)
 			return nil
 		})
 		return err
@@ -60,6 +64,7 @@ func findUnprotected(t *testing.T, f Found) (_ Found, err error) {
 	if b.Blind, err = test.Blind(context.Background()); err == nil {
 		b.Protection = test.Find(context.Background())
 	}
+	// The judge has its own copy of the behaviour. f.World points to the same judge.
 	w.Hop.Judge.Blind = b.Blind
 	w.Hop.Judge.Protection = b.Protection
 	return f, err

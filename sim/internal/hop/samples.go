@@ -10,12 +10,15 @@ import (
 	"github.com/hopcheck/hopcheck/sim/request"
 )
 
-// withSource reads the files of the input.
+// Samples are the user's example records, in Hop.Input. The test copies them, and puts a new ID into each copy.
+
+// withSource reads the samples into h.source. They may name the input topic too.
 func (h Hop) withSource() (_ Hop, err error) {
 	h.source, err = input.Load(h.Input, h.Topic, h.makesRecords())
 	if t, wrong := request.Parse(h.Request); errors.Is(err, input.ErrNoID) && wrong == nil && t.HasID() {
+		// The samples have no place for an ID, but the request has one, as in its path. Put it into the key, which is never sent.
 		keyed := slices.Clone(h.Input)
-		keyed[0].ID = "key" // no request has that
+		keyed[0].ID = "key"
 		h.source, err = input.Load(keyed, h.Topic, h.makesRecords())
 	}
 	if err == nil {

@@ -65,8 +65,8 @@ func findCommits(runs *discoveryRuns, f Found) (_ Found, err error) {
 // waitingForCommits lets later runs wait for the topics and groups of one run. waitsForMore says that some of these are new.
 func waitingForCommits(f Found, h *model.History) (_ Found, waitsForMore bool) {
 	isLookup := func(topic string) bool { return slices.Contains(f.Hop.source.Lookups, topic) } // it needs no commits
-	reads := slices.DeleteFunc(passedThrough(h, f.Behaviour.Topic), isLookup)
-	_, groups := reading(h)
+	reads := slices.DeleteFunc(otherCommittedTopics(h, f.Behaviour.Topic), isLookup)
+	_, groups := topicsAndGroups(h)
 	hasNewTopic := slices.ContainsFunc(reads, func(topic string) bool { return !slices.Contains(f.Behaviour.Reads, topic) })
 	hasNewGroup := slices.ContainsFunc(groups, func(group string) bool { return !slices.Contains(f.World.Groups, group) })
 	f.Behaviour.Reads = reads
@@ -75,7 +75,8 @@ func waitingForCommits(f Found, h *model.History) (_ Found, waitsForMore bool) {
 	return f, hasNewTopic || hasNewGroup
 }
 
-// furtherTopics returns the topics beside the input that get records from the test, and those that the program reads in vain.
+// furtherTopics returns the topics beside the input that get records from the test (joins), and those that the program reads
+// although nothing writes to them (unfed). It is an error if the program does not read one of the first kind.
 func furtherTopics(b claims.Behaviour, h *model.History) (joins, unfed []string, _ error) {
 	joins = b.Joins
 	written := make(map[string]bool)
@@ -88,12 +89,12 @@ func furtherTopics(b claims.Behaviour, h *model.History) (joins, unfed []string,
 		}
 	}
 	for _, log := range model.Audit(h).Logs { // a write with acks=0 has no response
-		written[log.Topic] = written[log.Topic] || log.Start > 0 // it has first records
+		written[log.Topic] = written[log.Topic] || log.Start > 0 // it had records before the run began
 		for range log.Committed() {
 			written[log.Topic] = true
 		}
 	}
-	reads, _ := reading(h)
+	reads, _ := topicsAndGroups(h)
 	for _, topic := range joins {
 		if !slices.Contains(reads, topic) {
 			return joins, nil, ofInput(fmt.Errorf("topic %s gets records, but the program reads %s", topic, strings.Join(reads, " and ")))
@@ -103,16 +104,16 @@ func furtherTopics(b claims.Behaviour, h *model.History) (joins, unfed []string,
 }
 
 // findEndWait returns for how long runs must go on after the last commit, because the program writes some time after it commits.
-// It returns 0 if the usual wait is enough.
+// It repeats the last run with a long wait, and looks for such writes. If there are none, it returns 0 and puts runs.last back.
 func findEndWait(runs *discoveryRuns, f Found) (time.Duration, error) {
-	short := runs.last
-	if short.RealTime() || f.Behaviour.Rest > 0 || f.Hop.timing.OnlyBySize() {
+	shortRun := runs.last
+	if shortRun.RealTime() || f.Behaviour.Rest > 0 || f.Hop.timing.OnlyBySize() {
 		return 0, nil
 	}
-	b := f.Behaviour.WithBaseline(short)
-	shortHasAll := b.HasSink(claims.HasIDs) && !f.Hop.Filters && len(props.Lost(b.Delivery).Check(short)) == 0
+	b := f.Behaviour.WithBaseline(shortRun)
+	shortRunLostNothing := b.HasSink(claims.HasIDs) && !f.Hop.Filters && len(props.Lost(b.Delivery).Check(shortRun)) == 0
 	wait := f.Hop.timing.UntilNextFlush(engine.LongSettle)
-	if engine.AwaitsTableCommit(short) {
+	if engine.AwaitsTableCommit(shortRun) {
 		wait = max(wait, engine.TableWait)
 	}
 	f.World.Hop.EndWait = wait
@@ -120,22 +121,23 @@ func findEndWait(runs *discoveryRuns, f Found) (time.Duration, error) {
 		return 0, err
 	}
 	var advance engine.Advance
-	ended := soonestEnd(f, short)
+	usualEnd := soonestEnd(f, shortRun)
 	writesLate := false
 	for i := range runs.last.Events() {
 		e := &runs.last.Events()[i]
 		advance.Apply(e)
-		writesLate = writesLate || e.At > ended && (e.Kind == model.Call || e.Op == "Produce")
+		writesLate = writesLate || e.At > usualEnd && (e.Kind == model.Call || e.Op == "Produce")
 	}
-	if onlyHeartbeats := shortHasAll && advance.Wrote <= ended; !writesLate || onlyHeartbeats {
-		runs.last = short
+	// Late writes do not count if they bring nothing new, as with a heartbeat.
+	if nothingNew := shortRunLostNothing && advance.Wrote <= usualEnd; !writesLate || nothingNew {
+		runs.last = shortRun
 		return 0, nil
 	}
 	return wait, nil
 }
 
-// soonestEnd returns when a run would have ended if it had not waited for writes that went on. With less input, none
-// may come in time to keep it going.
+// soonestEnd returns when the run h would have ended, had no further writes kept it going. Writes after that time are late: a run
+// with less input may have ended before them.
 func soonestEnd(f Found, h *model.History) time.Duration {
 	faultWindow := f.Hop.timing.FaultWindow(f.World.WithDefaults().Safety)
 	for i := range h.Events() { // faults end early only if the world has drained

@@ -22,12 +22,13 @@ func findInput(runs *discoveryRuns, f Found) (_ Found, err error) {
 	if f.World.Hop.FirstRows, err = h.readFirstRows(); err != nil {
 		return f, err
 	}
-	first, err := h.readObjects()
+	firstData, err := h.readObjects()
 	if err != nil {
 		return f, err
 	}
-	idle := h.idleWorld(f.World, first)
-	idle.Hop.KeepFirstData = func(kept *engine.First) { first = kept }
+	idle := h.idleWorld(f.World, firstData)
+	// What the program sets up at its start, such as tables, may exist from the beginning in later runs.
+	idle.Hop.KeepFirstData = func(kept *engine.First) { firstData = kept }
 	if err := runs.playIdle(idle); err != nil {
 		return f, err
 	}
@@ -54,7 +55,7 @@ func findInput(runs *discoveryRuns, f Found) (_ Found, err error) {
 	if f, err = withSamples(withLaterRecords(f)); err != nil {
 		return f, err
 	}
-	f.World.First = first.Without(f.Behaviour.Topic).Without(h.source.Further...) // the topics of the input begin as the hop states
+	f.World.First = firstData.Without(f.Behaviour.Topic).Without(h.source.Further...) // the topics of the input begin as the hop states
 	f.World.Hop.OrderedRequests, err = orderedRequests(f)
 	return f, err
 }
@@ -65,6 +66,7 @@ func (h Hop) idleWorld(w scenario.World, first *engine.First) scenario.World {
 	w.Hop.Timing = policy.Timing{}
 	w.Hop.InputTiming = policy.Timing{}
 	addStatedTopics(&w, h.Sinks)
+	// It never counts as drained, so it lasts for these two times.
 	w.Safety = 30 * time.Second
 	w.Liveness = time.Second
 	w.Drained = func(*model.View) bool { return false }
@@ -84,7 +86,7 @@ func withInputTopic(f Found, idle *model.History) (Found, error) {
 
 // withRequests makes HTTP requests the input, if the program has listened for them in a run without input.
 func withRequests(f Found, idle *model.History) (Found, error) {
-	t, _ := request.Parse(f.Hop.Request) // see checkSource
+	t, _ := request.Parse(f.Hop.Request) // checkSource reports the error
 	f.Behaviour.Topic = model.HTTPRequests
 	f.Behaviour.Request = t.String()
 	f.World.Hop.Caller = scenario.Caller{Requests: t.Names(), Retries: f.Hop.retries}
@@ -97,7 +99,7 @@ func withRequests(f Found, idle *model.History) (Found, error) {
 	} else if idle.RealTime() {
 		where = fmt.Sprintf("the port in the variable PORT (name another one as in '%s :8080%s')", t.Method, t.Path)
 	}
-	return f, message.Errorf("the program does not listen at %s%s", where, ending(idle))
+	return f, message.Errorf("the program does not listen at %s%s", where, whyIdle(idle))
 }
 
 // withSamples completes the input from the samples, now that its topic is known.

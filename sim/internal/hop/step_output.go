@@ -23,7 +23,7 @@ func findOutput(runs *discoveryRuns, f Found) (_ Found, err error) {
 	}
 	b := &f.Behaviour
 	err = cmp.Or(checkSinksWork(*b), checkRequestsHaveRecords(*b), checkStatedKeys(*b), checkStatedLinks(*b), checkTestable(*b))
-	b.Reference = b.Reference.General() // each schedule has other input
+	b.Reference = b.Reference.General() // keep only what holds for any input, because each schedule has its own
 	if err != nil {
 		return f, err
 	}
@@ -40,7 +40,8 @@ func findOutput(runs *discoveryRuns, f Found) (_ Found, err error) {
 	return f, err
 }
 
-// playBaseline runs the program at other paces, and returns the behaviour with what all runs agree on.
+// playBaseline runs the program at other paces than runs.last has, and returns the behaviour with what all runs agree on. Some
+// paces are played only if they can show something new.
 func playBaseline(runs *discoveryRuns, f Found) (claims.Behaviour, error) {
 	runs.paces.World = f.World
 	runs.paces.WaitsForRelay = true
@@ -50,7 +51,7 @@ func playBaseline(runs *discoveryRuns, f Found) (claims.Behaviour, error) {
 	mayWrite := len(first.Holdings)+len(b.Joins) > 0 // a join may work only with the one replica of the other paces
 	if mayWrite && !runs.last.TimedOut() {
 		others := []simulate.Pace{simulate.BacklogPace, simulate.SlowPace}
-		if first.HasSink(claims.LacksIDs) && f.Hop.Records > 1 {
+		if first.HasSink(claims.LacksIDs) && f.Hop.Records > 1 { // a sum differs with half of the input, and a constant does not
 			others = append(others, simulate.HalfPace)
 		}
 		more, err := runs.paces.Play(runs.play, others...)
@@ -85,32 +86,32 @@ func checkKeepsNoState(runs *discoveryRuns, f Found) error {
 	if !f.Hop.Filters && b.HasSink(claims.HasIDs) {
 		b.Reference = b.Reference.General() // a server may answer otherwise, and get fewer requests
 	}
-	works := []props.Property{props.Lost(b.Delivery), props.Stuck(b.Delivery)}
-	if len(props.Judge(first, works)) > 0 {
+	delivers := []props.Property{props.Lost(b.Delivery), props.Stuck(b.Delivery)}
+	if len(props.Judge(first, delivers)) > 0 {
 		return nil // the campaign will say so
 	}
 	second, err := runs.play(runs.paces.At(simulate.UsualPace), simulate.UsualPace)
 	if err != nil {
 		return err
 	}
-	broken := props.Judge(second, works)
+	broken := props.Judge(second, delivers)
 	if len(broken) == 0 {
 		return nil
 	}
-	if server := otherAnswers(first, second); server != "" {
+	if server := serverBeforeDifference(first, second); server != "" {
 		return fmt.Errorf("%w: the handler of %s keeps state from one run to the next: the same run without faults went "+
 			"otherwise the second time. Make it anew for each run, in Hop.Fakes", verdict.ErrNotTested, server)
 	}
 	// The loss may come from a race of two replicas. Kept state also loses records when only one runs.
 	alone, err := runs.play(runs.paces.At(simulate.BacklogPace), simulate.BacklogPace)
-	if err != nil || len(props.Judge(alone, works)) == 0 {
+	if err != nil || len(props.Judge(alone, delivers)) == 0 {
 		return err
 	}
 	return fmt.Errorf("world %s: %w (%s)", f.World.Name, simulate.ErrKeepsState, broken[0].Witness)
 }
 
-// otherAnswers returns the web server that answered last before two runs began to differ, or "".
-func otherAnswers(a, b *model.History) (server string) {
+// serverBeforeDifference returns the web server that answered last before two runs began to differ, or "".
+func serverBeforeDifference(a, b *model.History) (server string) {
 	for i := range min(a.Len(), b.Len()) {
 		x := &a.Events()[i]
 		y := &b.Events()[i]

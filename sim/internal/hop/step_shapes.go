@@ -12,8 +12,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
-// findShapes is the last step of discovery, and plays no run. It adds the input that only a campaign has: the records of Hop.With, and
-// shapes such as a flood. The earlier runs have none of these, so that a program that cannot pass them gets a verdict.
+// findShapes is the last step of discovery, and plays no run. It adds the input that only a campaign has: the unusual records of
+// Hop.With, and the shapes in which records can come, such as bursts or a flood. Discovery itself uses neither. So a program that
+// fails on them gets the verdict "broken", and not "not tested".
 func findShapes(runs *discoveryRuns, f Found) (Found, error) {
 	h := f.Hop
 	b := &f.Behaviour
@@ -35,6 +36,7 @@ func findShapes(runs *discoveryRuns, f Found) (Found, error) {
 	f.World.Hop.InputShapes = append([]string{schedule.Bursts, schedule.Backlog}, special...)
 	f.World.Hop.UntestedInputShapes = omissions
 
+	// From here on, h is only for the functions that make the input of later runs.
 	h.makesWholeFloods = flood.end == ""
 	if !canMakeFlood {
 		h.flood = 0

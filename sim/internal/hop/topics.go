@@ -15,6 +15,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/topics"
 )
 
+// The user need not state the input topic or the consumer group. This file chooses both from what the program has done in a run,
+// or says why it cannot. It also adds topics to the world.
+
+// ownName matches names such as "app-counts-changelog", "repartition__orders" and "orders.retry-5m".
 var ownName = regexp.MustCompile(`-(changelog|repartition)$|^(changelog|repartition)__|(?i:[._-]retry([._-]?\d+\w*)?)$`)
 
 // OwnTopic reports whether a name is a usual one for a topic that a program fills itself: for state, to repartition,
@@ -27,15 +31,15 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 	if slices.ContainsFunc(idle.Events(), func(e model.Event) bool { return strings.HasPrefix(e.Op, "Share") }) {
 		return "", ErrShareGroup
 	}
-	reads, _ := reading(idle)
+	reads, _ := topicsAndGroups(idle)
 	if h.Pipeline != nil {
-		reads, _ = readingOf(idle, h.Pipeline[0].Name)
+		reads, _ = topicsAndGroupsOf(idle, h.Pipeline[0].Name)
 	}
 	reads = slices.DeleteFunc(reads, func(t string) bool { return slices.Contains(h.source.Further, t) })
 	switch others := slices.DeleteFunc(slices.Clone(reads), OwnTopic); {
 	case h.Topic != "":
 		return h.Topic, nil
-	case len(reads) == 0 && ending(idle).InGo == "" && slices.ContainsFunc(idle.Events(), searchesTopics):
+	case len(reads) == 0 && whyIdle(idle).InGo == "" && slices.ContainsFunc(idle.Events(), searchesTopics):
 		return "", message.Errorf("%w. If it subscribes by a regular expression, name a topic that matches in %s", errReadsNothing, message.TopicField)
 	case len(reads) == 0 && exitsAfterListingTopics(idle):
 		return "", message.Errorf("%w. Its last request asked for all topics. If it chooses from that list, name a topic that it takes in %s",
@@ -45,9 +49,10 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 	case len(others) > 0:
 		reads = others
 	}
-	return chosen(message.TopicField, "", "reads", reads)
+	return chooseOne(message.TopicField, "", "reads", reads)
 }
 
+// searchesTopics reports whether a request asks for all topics, or subscribes by a regular expression.
 func searchesTopics(e model.Event) bool {
 	return e.Setting == topics.All || strings.HasPrefix(e.Setting, topics.Matching)
 }
@@ -58,7 +63,7 @@ func exitsAfterListingTopics(h *model.History) bool {
 	for _, e := range h.Events() {
 		isOtherRequest := e.Kind == model.Request && !slices.Contains(connectionRequests, e.Op)
 		switch {
-		case e.Proc == engine.Feeder:
+		case e.Proc == engine.Feeder: // the test's own client
 		case e.Kind == model.Exit:
 			return hasJustListed[e.Incarnation()]
 		case e.Setting == topics.All:
@@ -73,36 +78,37 @@ func exitsAfterListingTopics(h *model.History) bool {
 // connectionRequests are those that a client sends without being asked by its program.
 var connectionRequests = []string{"ApiVersions", "Metadata", "FindCoordinator", "GetTelemetrySubscriptions", "InitProducerID"}
 
+// readsNothing returns errReadsNothing, with the reason if the run shows one.
 func readsNothing(h *model.History) error {
-	return message.Errorf("%w%s", errReadsNothing, ending(h))
+	return message.Errorf("%w%s", errReadsNothing, whyIdle(h))
 }
 
 // group returns the group to judge, from a run with input.
-func (h Hop) group(seen *model.History, topic string) (string, error) {
-	reads, groups := reading(seen)
+func (h Hop) group(history *model.History, topic string) (string, error) {
+	reads, groups := topicsAndGroups(history)
 	if len(reads) == 0 {
-		return "", readsNothing(seen)
+		return "", readsNothing(history)
 	}
-	if _, err := chosen(message.TopicField, topic, "reads", reads); err != nil {
+	if _, err := chooseOne(message.TopicField, topic, "reads", reads); err != nil {
 		return "", err
 	}
 	if len(groups) == 0 {
 		return "", fmt.Errorf("%w: the program is in no consumer group, so it is not known which records it is done with",
 			verdict.ErrNotTested)
 	}
-	var committed []string
-	for _, c := range model.Audit(seen).Commits {
-		if c.Topic == topic && c.Offset > 0 && !slices.Contains(committed, c.Group) {
-			committed = append(committed, c.Group)
+	var committing []string
+	for _, c := range model.Audit(history).Commits {
+		if c.Topic == topic && c.Offset > 0 && !slices.Contains(committing, c.Group) {
+			committing = append(committing, c.Group)
 		}
 	}
-	if h.Group == "" && len(committed) > 0 {
-		groups = committed
+	if h.Group == "" && len(committing) > 0 {
+		groups = committing
 	}
-	group, err := chosen(message.GroupField, h.Group, "is in the group", groups)
-	if err == nil && !slices.Contains(committed, group) {
+	group, err := chooseOne(message.GroupField, h.Group, "is in the group", groups)
+	if err == nil && !slices.Contains(committing, group) {
 		err = message.Errorf("the group %s committed nothing in a run without faults, so it is not known "+
-			"which records the program is done with%s", group, ending(seen))
+			"which records the program is done with%s", group, whyIdle(history))
 	}
 	return group, err
 }
@@ -114,23 +120,24 @@ func addTopic(w *scenario.World, name string) {
 	}
 }
 
-// chosen returns name, or if that is "" the only one in used. It returns an error if the program does not use
-// name, or if there are several to choose from.
-func chosen(field message.Words, name, does string, used []string) (string, error) {
+// chooseOne returns the topic or group that the user has stated in a field, or if stated is "" the only one in used. It returns an
+// error if the program does not use the stated one, or if there are several to choose from. verb is for that error, such as
+// "reads".
+func chooseOne(field message.Words, stated, verb string, used []string) (string, error) {
 	switch all := strings.Join(used, " and "); {
-	case name == "" && len(used) == 1:
+	case stated == "" && len(used) == 1:
 		return used[0], nil
-	case name == "" && len(used) > 1:
-		return "", message.Wrongf("the program %s %s: say in %s which one is meant", does, all, field)
-	case !slices.Contains(used, name):
-		return "", message.Wrongf("the program %s %s, not %q as %s says", does, all, name, field)
+	case stated == "" && len(used) > 1:
+		return "", message.Wrongf("the program %s %s: say in %s which one is meant", verb, all, field)
+	case !slices.Contains(used, stated):
+		return "", message.Wrongf("the program %s %s, not %q as %s says", verb, all, stated, field)
 	}
-	return name, nil
+	return stated, nil
 }
 
 // matchingTopic makes up a topic for a program that subscribes by a regular expression and has found none, or returns "".
 func matchingTopic(idle *model.History) string {
-	reads, _ := reading(idle)
+	reads, _ := topicsAndGroups(idle)
 	for _, e := range idle.Events() {
 		if pattern, ok := strings.CutPrefix(e.Setting, topics.Matching); ok && len(reads) == 0 {
 			return topics.Example(pattern)

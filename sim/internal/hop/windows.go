@@ -16,6 +16,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
+// A program that aggregates by windows of event time writes a window only when a record with a later time arrives. So the last
+// windows of a run stay open. For such a program, the test sends "later records" at the end: copies of the input with new IDs,
+// whose times are some days later. They are not judged.
+
 // windowsEndIn outlasts a window of a day with a grace period of a day. It is less than the usual retention of a topic, because
 // the usual records are that old: a broker refuses timestamps from the future.
 const windowsEndIn = 3 * 24 * time.Hour
@@ -29,10 +33,12 @@ func (h Hop) discoverWindows(name string, play simulate.BaselinePlayer) (Found, 
 		return first, err
 	}
 	writesNothing := errors.As(err, new(NoEffect))
-	if mayWait := writesNothing || err == nil && !b.Baseline[0].RealTime() && leavesWindowsOpen(b); !mayWait {
+	omitsLastRecords := err == nil && !b.Baseline[0].RealTime() && leavesWindowsOpen(b)
+	if !writesNothing && !omitsLastRecords {
 		return first, err
 	}
 	laterRecords := laterFor(first)
+	// try repeats discovery with later records. They help if the program is then testable, and has closed its windows.
 	try := func(laterBy time.Duration) (_ Found, helps bool) {
 		later := laterRecords
 		later.By = laterBy
@@ -41,9 +47,11 @@ func (h Hop) discoverWindows(name string, play simulate.BaselinePlayer) (Found, 
 		return f, err == nil && !leavesWindowsOpen(f.Behaviour) && (!writesNothing || !f.Behaviour.Baseline[0].TimedOut())
 	}
 	closed, helps := try(windowsEndIn)
-	if helps && !writesNothing { // If any further records help, it waits for a full batch. Later ones would hide that mistake.
-		_, anyHelp := try(0)
-		helps = !anyHelp
+	if helps && !writesNothing {
+		// If further records help even with the same times, the program waits for a full batch, and not for a window. That is a
+		// mistake, which later records would hide.
+		_, waitsForBatch := try(0)
+		helps = !waitsForBatch
 	}
 	if !helps {
 		return first, err
@@ -55,14 +63,14 @@ func (h Hop) discoverWindows(name string, play simulate.BaselinePlayer) (Found, 
 // committed nothing for the last record of each partition.
 func leavesWindowsOpen(b claims.Behaviour) bool {
 	return slices.ContainsFunc(b.Baseline, func(h *model.History) bool {
-		if h.TimedOut() {
+		if h.TimedOut() { // it has not committed all input, and no failure of a process explains that
 			return !slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Kind == model.Exit && !engine.Succeeded(&e) })
 		}
 		account := b.Account(h)
-		if !b.HasSink(claims.HasIDs) {
+		if !b.HasSink(claims.HasIDs) { // it has sums in some run, but none in this one
 			return b.HasSink(claims.IsJudged) && !slices.ContainsFunc(account.Sinks, func(s props.Holding) bool { return s.Role == props.Results && s.Rows > 0 })
 		}
-		written := make(map[int32]bool) // of the last record
+		written := make(map[int32]bool) // by partition: whether its last record has an effect
 		for _, f := range account.Records {
 			written[f.Position.Partition] = len(f.Effects) > 0
 		}
@@ -70,7 +78,8 @@ func leavesWindowsOpen(b claims.Behaviour) bool {
 	})
 }
 
-// laterFor returns the later records for a hop, from its runs without them.
+// laterFor describes the later records for a hop, from its runs without them: the timestamp of the usual records, and the fields
+// of their values that have times.
 func laterFor(f Found) input.Later {
 	b := f.Behaviour
 	now := f.World.Begins()

@@ -14,21 +14,25 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// withImplied returns h with all that its claims imply. With then has only kinds of input.
+// Hop.With asks for things that a test does not have by default. Its list mixes kinds of input, such as tombstones, with faults
+// such as "hang", a further partition, and [Retries]. This file sorts and checks them.
+
+// withImplied moves each entry of With that is no kind of input to its own field. It also adds what the claim "once per event"
+// implies.
 func (h Hop) withImplied() Hop {
 	for _, verb := range faultplan.OnRequest() {
 		if slices.Contains(h.With, verb) {
 			h.requested = collection.Including(h.requested, verb)
-			h.With = slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == verb })
+			h.With = without(h.With, verb)
 		}
 	}
 	if slices.Contains(h.With, schedule.AddsPartition) {
 		h.Changes = collection.Including(h.Changes, schedule.AddsPartition)
-		h.With = slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == schedule.AddsPartition })
+		h.With = without(h.With, schedule.AddsPartition)
 	}
 	if slices.Contains(h.With, Retries) {
 		h.retries = true
-		h.With = slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == Retries })
+		h.With = without(h.With, Retries)
 	}
 	if slices.Contains(h.Claims, claims.OncePerEvent) {
 		h.Claims = collection.Including(h.Claims, claims.ExactlyOnce)
@@ -37,7 +41,12 @@ func (h Hop) withImplied() Hop {
 	return h
 }
 
-// withTombstones adds them to With if the samples or the settings of the topic show that it has some.
+// without returns a copy of list that lacks an entry.
+func without(list []string, entry string) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(other string) bool { return other == entry })
+}
+
+// withTombstones adds tombstones to With if the samples or the settings of the topic show that it has some.
 func (h Hop) withTombstones() Hop {
 	shown := h.source.HasTombstones() || strings.Contains(h.Config["cleanup.policy"], "compact")
 	if shown && h.Request == "" && !slices.Contains(h.Without, model.InputTombstones) {
@@ -46,6 +55,7 @@ func (h Hop) withTombstones() Hop {
 	return h
 }
 
+// checkWith returns an error if With has an unknown entry, or one that the records of the hop do not allow.
 func (h Hop) checkWith() error {
 	for _, kind := range h.With {
 		if !slices.Contains(input.Kinds(), kind) {

@@ -15,7 +15,7 @@ import (
 const (
 	// mostExits is how often in a row a process may end with the same error without a fault.
 	mostExits = 3
-	// aftermath is how long a fault has consequences: sessions and transactions that must time out.
+	// aftermath is for how long after its end a fault can still make a process exit, because sessions and transactions must time out.
 	aftermath = time.Minute
 )
 
@@ -31,44 +31,47 @@ func (w World) noCrashLoop() props.Property {
 	}
 }
 
+// crashLoops finds each process that ends with the same error more than mostExits times in a row, while no fault explains that.
 func crashLoops(h *model.History) []props.Broken {
-	var faulty time.Duration // until when a fault lasts
-	loops := make(map[string][]*model.Event)
-	found := make(map[string][]*model.Event)
+	var excusedUntil time.Duration             // the end of the aftermath of all faults so far
+	streaks := make(map[string][]*model.Event) // by process: its latest exits with one error
+	loops := make(map[string][]*model.Event)   // by process: its last streak that was too long
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		switch e.Kind {
 		case model.Fault, model.Crash, model.Stop, model.Pause:
 			if f, err := schedule.ParseFault(e.Note); err == nil {
-				faulty = max(faulty, e.At+f.Action.For+aftermath)
+				excusedUntil = max(excusedUntil, e.At+f.Action.For+aftermath)
 			}
-			clear(loops)
-		case model.Heal:
-			faulty = min(faulty, e.At+aftermath)
+			clear(streaks)
+		case model.Heal: // all faults end now
+			excusedUntil = min(excusedUntil, e.At+aftermath)
 		case model.Exit:
-			loop := loops[e.Proc]
-			if e.Err == "" { // it ended without an error at last
-				delete(found, e.Proc)
+			if e.Err == "" { // it has got out of its loop
+				delete(streaks, e.Proc)
+				delete(loops, e.Proc)
+				continue
 			}
-			if e.Err == "" || len(loop) > 0 && innermost(loop[0]) != innermost(e) {
-				loop = nil
+			streak := streaks[e.Proc]
+			if hasOtherError := len(streak) > 0 && innermost(streak[0]) != innermost(e); hasOtherError {
+				streak = nil
 			}
-			if e.Err != "" && e.At >= faulty {
-				loop = append(loop, e)
+			if e.At >= excusedUntil {
+				streak = append(streak, e)
 			}
-			loops[e.Proc] = loop
-			if len(loop) > mostExits {
-				found[e.Proc] = loop
+			streaks[e.Proc] = streak
+			if len(streak) > mostExits {
+				loops[e.Proc] = streak
 			}
 		}
 	}
 	var broken props.Findings
-	for _, proc := range slices.Sorted(maps.Keys(found)) {
+	for _, proc := range slices.Sorted(maps.Keys(loops)) {
 		var seqs []int64
-		for _, exit := range found[proc] {
+		for _, exit := range loops[proc] {
 			seqs = append(seqs, exit.Seq)
 		}
-		broken.Add(fmt.Sprintf("%s ended %d times in a row: %s", proc, len(seqs), found[proc][0].Err), seqs...)
+		broken.Add(fmt.Sprintf("%s ended %d times in a row: %s", proc, len(seqs), loops[proc][0].Err), seqs...)
 	}
 	return broken
 }

@@ -11,16 +11,20 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
+// A program may still write after its last commit, so a run goes on for a while. If no commit says when it is done, the run ends
+// when its output has come to rest. World.Rest has two times for that: most runs end after Short without a write, but a result
+// counts as missing only after Long.
+
 // EndWaits say for how long a simulated run goes on after the program seems to be done.
 type EndWaits struct {
-	// EndWait is a fixed time after the world has drained.
+	// EndWait is a fixed time after all input is processed.
 	EndWait time.Duration
 	// Rest is for how long the programs must have written nothing new.
 	Rest engine.Patience
 }
 
-// EndWaitsFor returns the waits at the end of a run. A schedule without a period and a batch gets those of a quick program, so that its
-// digest stays the same.
+// EndWaitsFor returns the waits at the end of a run. A slow sink needs longer ones. But if s states no period and no batch, as one
+// that an earlier release has saved, it gets the waits of a quick program, so that its digest stays the same.
 func (w World) EndWaitsFor(s schedule.Schedule) EndWaits {
 	quick := w.Hop.QuickEndWaits
 	if quick == nil || policy.TimingOf(s).IsSlow() {
@@ -34,10 +38,11 @@ func (w World) EndWaitsFor(s schedule.Schedule) EndWaits {
 	return waits
 }
 
-// Hasty reports whether a run lacks something, but has not waited for Rest.Long. Such a run proves nothing: repeat it
-// with Rest.Full. simulate.Run does that by itself.
+// Hasty reports whether a run has ended too early to be judged: it lacks something, but has not waited for Rest.Long. Such a run
+// proves nothing: repeat it with Rest.Full. simulate.Run does that by itself.
 func (w World) Hasty(h *model.History) bool {
-	if w.Rest.IsFull() || h.TimedOut() || w.Rest.After(h).Wait() >= w.Rest.Long {
+	waitedLongEnough := w.Rest.IsFull() || h.TimedOut() || w.Rest.After(h).Wait() >= w.Rest.Long
+	if waitedLongEnough {
 		return false
 	}
 	// In a pipeline, all offsets are committed by now. So a stale value extends the wait only if the user claims "latest wins".
@@ -57,11 +62,11 @@ func (w World) LeavesDoubt(h *model.History) bool {
 	}
 	review := judge.CachedReview(h)
 	hasUnreadRecord := slices.ContainsFunc(review.Records, func(f props.Fate) bool { return f.Unread })
-	return hasUnreadRecord || len(judge.QuestionsAboutClaims(review.Questions)) > 0
+	return hasUnreadRecord || len(judge.KeepIfClaimed(review.Questions)) > 0
 }
 
-// Patience returns for how long a run waits for progress, if it waits for the usual time with a quick program without a liveness probe.
-// Unlike the profile of a world, it works during discovery too.
-func (h HopSettings) Patience(usual time.Duration) time.Duration {
+// ExtendWait returns for how long to wait for this program, where usual is enough for most. It is longer for a slow sink, and for
+// a program that its liveness probe may restart.
+func (h HopSettings) ExtendWait(usual time.Duration) time.Duration {
 	return policy.ProgramProfile{Timing: h.Timing, Health: h.Health}.Patience(usual)
 }

@@ -11,6 +11,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
+// "First" data is what exists before the programs of a run start. World.First has topics and objects. Hop.FirstRows is a file of
+// rows, such as an INSERT with the mark {id}, which a database gets once for each ID of the input.
+
 // AllTopics returns the topics that exist when a run begins: those of Topics, and then the others of First. If both have a topic,
 // it has the partitions and settings of First.
 func (w World) AllTopics() []Topic {
@@ -26,20 +29,20 @@ func (w World) AllTopics() []Topic {
 	return all
 }
 
-// FirstRows returns the file of Hop.FirstRows with each distinct ID of some input. It returns nil if there is no file or no ID.
-// A simulation calls it by itself.
+// FirstRows returns the file of Hop.FirstRows, with one function for each distinct ID of some input that fills in the marks. It
+// returns nil if there is no file or no ID. A simulation calls it by itself.
 func (w World) FirstRows(all []Input) *serve.FirstRows {
 	if w.Hop.FirstRows == nil {
 		return nil
 	}
 	file := *w.Hop.FirstRows
-	seen := map[string]bool{"": true}
-	first, _ := strconv.Atoi(rows.ID(w.Rows.First))
+	seen := map[string]bool{"": true} // an input without an ID gets no rows
+	lowestID, _ := strconv.Atoi(rows.ID(w.Rows.First))
 	for _, in := range all {
 		if id := ownID(w.Identify, in); !seen[id] {
-			number, _ := strconv.Atoi(id) // only {n} depends on it
+			number, _ := strconv.Atoi(id) // only the mark {n} depends on it
 			seen[id] = true
-			file.Each = append(file.Each, func(text string) string { return input.Fill(text, id, number-first) })
+			file.Each = append(file.Each, func(text string) string { return input.Fill(text, id, number-lowestID) })
 		}
 	}
 	if file.Each == nil {

@@ -11,7 +11,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// After shrinking, a schedule has records of its own, which replace those of Hop.Generator. This file converts and checks them.
+// Hop.Generator draws the records of a run from its seed. After a failure, shrinking looks for simpler records that fail too, and saves
+// them in the schedule. These replace the drawn records with the same numbers. This file converts and checks them.
 
 // checkRecords returns an error if w cannot use the records of a schedule.
 func (w World) checkRecords(s schedule.Schedule) error {
@@ -29,7 +30,7 @@ func (w World) checkRecords(s schedule.Schedule) error {
 	return nil
 }
 
-// SavedOr returns record n of a schedule that checkRecords has accepted, or else the one that was drawn.
+// SavedOr returns record n as s has saved it, or drawn if s has no such record. s must have passed checkRecords.
 func SavedOr(s schedule.Schedule, n int, drawn Input) Input {
 	i := slices.IndexFunc(s.Records, func(r schedule.Record) bool { return r.Number == n })
 	if i < 0 {
@@ -52,14 +53,14 @@ func recordAsInput(r schedule.Record) (Input, error) {
 	return in, nil
 }
 
-// InputAsRecord keeps those fields of record n that a hop uses.
+// InputAsRecord returns record n of a run in the form that a schedule saves. It keeps only the fields that a hop uses.
 func InputAsRecord(n int, in Input) schedule.Record {
 	r := schedule.Record{Number: n, Key: in.Key, Value: in.Value}
 	for _, h := range in.Headers {
 		r.Headers = append(r.Headers, schedule.Header(h))
 	}
 	if len(in.Related) > 0 {
-		r.Related, _ = json.Marshal(in.Related) // only a year above 9999 fails, and then another record is tried
+		r.Related, _ = json.Marshal(in.Related) // it fails only for a year above 9999, and shrinking then tries another record
 	}
 	return r
 }

@@ -22,24 +22,17 @@ import (
 )
 
 // HopSettings is what a hop adds to its [World]. A copy of the world has its own, so that one run can differ from the
-// others.
+// others. Apart from the two embedded parts, it has what discovery has found out or made.
 type HopSettings struct {
-	// Partitions is how many partitions a topic gets that a program asks for and the world does not have. 0: such a topic is not
-	// created.
-	Partitions int32
-	// RequestedFaults are the faults in Hop.With, such as [Hang].
-	RequestedFaults []string
-	// Outage is Hop.Outage.
-	Outage time.Duration
-	// Health has the liveness probes of the programs.
-	Health health.Checks
+	Stated
+	OneRun
 
 	// Input makes the records of the input in each shape. It is nil during discovery, and if World.Input was replaced.
 	Input *HopInput
 	// InputShapes are the values of Schedule.Input that the world has beside "". UntestedInputShapes say why it lacks others.
 	InputShapes         []string
 	UntestedInputShapes []cover.Omission
-	// Source has the samples.
+	// Source has the samples of Hop.Input, from which records are made.
 	Source *input.Source
 	// FirstRows is the file of Hop.FirstRows, or nil.
 	FirstRows *serve.FirstRows
@@ -53,10 +46,10 @@ type HopSettings struct {
 	Timing, InputTiming policy.Timing
 	// TimePerRecord is the [engine.TimePerRecord] of the baseline.
 	TimePerRecord time.Duration
-	// EndWait is how long a drained world goes on, default [engine.Settle]. EndWaitAfterFaults is how long it goes on after faults
-	// have ended, if that is longer.
+	// EndWait is how long a run goes on after all input is processed, default [engine.Settle]. EndWaitAfterFaults is how long it goes
+	// on after faults have ended, if that is longer.
 	EndWait, EndWaitAfterFaults time.Duration
-	// QuickEndWaits are those for a schedule without a timing, such as one of an earlier release. Nil: it gets the usual ones.
+	// QuickEndWaits is set only for a slow sink. It has the waits from before its timing was measured: see [World.EndWaitsFor].
 	QuickEndWaits *EndWaits
 
 	// Judge judges the runs. It is nil for baseline runs, from which it learns.
@@ -64,12 +57,27 @@ type HopSettings struct {
 	// Rules are checked at the end of each run. StartFakes is World.Outside for such a run, or nil.
 	Rules      []rule.Rule
 	StartFakes func(*collect.Collector) any
+}
 
-	// The remaining fields are set only for single runs.
+// Stated is the part of [HopSettings] that the user has set in the Hop, with its defaults.
+type Stated struct {
+	// Partitions is how many partitions a topic gets that a program asks for and the world does not have. It is at least 1 for each
+	// hop, and 0 in any other world, where such a topic is not created. [World.IsHop] relies on that.
+	Partitions int32
+	// RequestedFaults are the faults in Hop.With, such as [Hang].
+	RequestedFaults []string
+	// Outage is Hop.Outage.
+	Outage time.Duration
+	// Health has the liveness probes of the programs.
+	Health health.Checks
+}
 
-	// KeepFirstData is for the first run of discovery, which has no input. A simulation tells it what later runs begin with.
+// OneRun is the part of [HopSettings] that is set for a single run, on a copy of the world. It is zero for a usual run.
+type OneRun struct {
+	// KeepFirstData is set for the setup run: see [OneRun.IsSetupRun]. After that run, a simulation calls it with what later runs
+	// begin with.
 	KeepFirstData func(*engine.First)
-	// Probe describes a run that measures the timing.
+	// Probe describes a run that measures when the program flushes. It is no liveness probe.
 	Probe *probe.Probe
 	// StartsLaterBy moves the virtual clock forward before a run begins.
 	StartsLaterBy time.Duration
@@ -77,7 +85,10 @@ type HopSettings struct {
 	RecordsLines bool
 }
 
-// IsHop reports whether a Hop has made the world.
+// IsSetupRun reports whether this is the run with which discovery begins. It has no input, and shows what exists before any record comes.
+func (r OneRun) IsSetupRun() bool { return r.KeepFirstData != nil }
+
+// IsHop reports whether a Hop has made the world. Only such a world has [Stated].Partitions.
 func (w World) IsHop() bool { return w.Hop.Partitions > 0 }
 
 // Profile returns what discovery has learnt about the program of a hop. During discovery, it has only the timing and the probes. It is
@@ -102,11 +113,13 @@ func (w World) NewTally() *claims.Tally {
 	w = w.WithDefaults()
 	for _, g := range w.Hop.Judge.Guarantees() {
 		same := func(p props.Property) bool { return p.Name == g.Name }
-		if !slices.ContainsFunc(w.Properties, same) && (g.Claimed || !slices.ContainsFunc(w.Measured, same)) {
+		isChecked := slices.ContainsFunc(w.Properties, same) || !g.Claimed && slices.ContainsFunc(w.Measured, same)
+		if !isChecked {
 			return nil
 		}
 	}
 	t := w.Hop.Judge.NewTally()
+	// The input "lull" tests whether a commit past the end of the log loses records. A user who leaves it out accepts that risk.
 	t.AcceptsPastEnd = slices.Contains(w.Without, schedule.Lull)
 	return t
 }

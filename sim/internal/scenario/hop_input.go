@@ -10,11 +10,12 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// HopInput has the input of a hop in all its shapes, such as bursts or a flood. Its functions hide the hop from runs and campaigns.
+// HopInput makes the input of a hop in each shape. A shape is a value of Schedule.Input, such as "bursts" or "flood", and says how
+// many records come and when. Package hop fills in the functions, so that runs and campaigns need not import it.
 type HopInput struct {
 	// For returns World.Input in the shape of a schedule.
 	For func(schedule.Schedule) func(*rand.Rand) []Input
-	// Values returns the samples, or else the records of a run without their IDs.
+	// Values returns what the input looks like apart from its IDs: the samples, or else the records of a run with their IDs replaced.
 	Values func(schedule.Schedule) []tap.Raw
 	// RecordsMade returns how many records are made for a run, with those for Hop.With.
 	RecordsMade func(schedule.Schedule) int
@@ -34,7 +35,8 @@ type HopInput struct {
 	FloodWarning string
 }
 
-// ForgetInput is for a world whose Input is replaced. It then has no shapes, because those would bring the hop's records back.
+// ForgetInput removes the hop's input and its shapes. Call it when World.Input is replaced: a schedule with a shape would bring
+// the hop's own records back.
 func (h *HopSettings) ForgetInput() {
 	h.Input = nil
 	h.InputShapes = nil
@@ -43,7 +45,8 @@ func (h *HopSettings) ForgetInput() {
 // HasGenerator reports whether the input of w comes from Hop.Generator.
 func (w World) HasGenerator() bool { return w.Hop.Input != nil && w.Hop.Input.Generator != nil }
 
-// BaselineSchedule returns the schedule of a run with World.Input as it is.
+// BaselineSchedule returns a schedule without faults, whose run gets World.Input as it is. For a slow sink, it states the timing
+// for which that input was made.
 func (w World) BaselineSchedule(seed uint64) schedule.Schedule {
 	return w.Hop.InputTiming.Stamp(schedule.Schedule{World: w.Name, Seed: seed})
 }

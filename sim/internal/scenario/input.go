@@ -11,11 +11,16 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
+// A run gets two kinds of input: records in topics ([Input]), and requests to a process ([Ask]). Both are drawn from the seed of
+// its schedule. To make a failure smaller, Schedule.Only selects some by number: first the records are counted, and then the
+// requests.
+
 // Traffic is the input of one run.
 type Traffic struct {
 	Asks   []Ask
 	Inputs []Input
-	// Lookups are written before the processes start, whatever part of Inputs a schedule selects.
+	// Lookups are records of topics that the program only looks things up in.
+	// They are written before the processes start, whatever part of Inputs a schedule selects.
 	Lookups []Input `json:",omitempty"`
 }
 
@@ -55,6 +60,11 @@ func (w World) Draw(s schedule.Schedule) (Traffic, error) {
 	if s.Only == nil {
 		return t, nil
 	}
+	return w.selectOnly(t, s)
+}
+
+// selectOnly returns the part of t that s.Only lists.
+func (w World) selectOnly(t Traffic, s schedule.Schedule) (Traffic, error) {
 	few := Traffic{Lookups: t.Lookups}
 	for _, i := range s.Only {
 		switch records := len(t.Inputs); {
@@ -74,7 +84,10 @@ func (w World) Draw(s schedule.Schedule) (Traffic, error) {
 func TrafficSize(t Traffic) int { return len(t.Inputs) + len(t.Asks) }
 
 // TrafficRand returns the random numbers from which the input of a seed is drawn.
-func TrafficRand(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 0x68_6f_70)) }
+func TrafficRand(seed uint64) *rand.Rand {
+	const stream = 0x68_6f_70 // "hop". With another number, saved schedules would get other input
+	return rand.New(rand.NewPCG(seed, stream))
+}
 
 // Input is a record that the test writes to a topic.
 type Input struct {
@@ -110,22 +123,22 @@ type Ask struct {
 	Sequence engine.Sequence `json:",omitzero"`
 }
 
-// InputFor returns World.Input in the shape of a schedule.
+// InputFor returns World.Input in the shape that a schedule asks for, such as a flood. Only the world of a hop has shapes.
 func (w World) InputFor(s schedule.Schedule) (func(*rand.Rand) []Input, error) {
 	if err := w.checkRecords(s); err != nil {
 		return nil, err
 	}
 	hasUsualTimes := s.InputPauses() == 0 && s.Period == w.Hop.InputTiming.Period && s.Batch == w.Hop.InputTiming.Batch
-	switch all := w.Hop.Input; {
-	case s.Input == "" && len(s.Records) == 0 && (all == nil || hasUsualTimes):
+	switch hopInput := w.Hop.Input; {
+	case s.Input == "" && len(s.Records) == 0 && (hopInput == nil || hasUsualTimes):
 		return w.Input, nil
 	case s.Input != "" && !slices.Contains(schedule.Inputs(), s.Input):
 		return nil, fmt.Errorf("no input is %q; there are %q", s.Input, schedule.Inputs())
-	case all == nil:
+	case hopInput == nil:
 		return nil, fmt.Errorf("world %q has no input %q: it decides itself when its records come. Remove the line \"input\"", w.Name, s.Input)
-	case s.Input == schedule.Flood && !all.CanFlood:
-		return nil, fmt.Errorf("world %q has no input %q: %s. Use %q", w.Name, s.Input, all.NoFlood, schedule.Backlog)
+	case s.Input == schedule.Flood && !hopInput.CanFlood:
+		return nil, fmt.Errorf("world %q has no input %q: %s. Use %q", w.Name, s.Input, hopInput.NoFlood, schedule.Backlog)
 	default:
-		return all.For(s), nil
+		return hopInput.For(s), nil
 	}
 }

@@ -22,7 +22,16 @@ func (w World) Judge(h *model.History) []props.Broken {
 
 // AllProperties returns the properties of the world, and those that [World.Judge] adds.
 func (w World) AllProperties() []props.Property {
-	drains := props.Property{
+	all := append(slices.Clone(w.Properties), w.topicsExist(), w.noCrashLoop())
+	if w.IsHop() {
+		return all // a hop has props.Stuck instead
+	}
+	return append(all, w.drains())
+}
+
+// drains requires that all input is processed after faults stop. Holds and Breaks of a property are examples of histories.
+func (w World) drains() props.Property {
+	return props.Property{
 		Name: props.KindDrains.Of(w.Name),
 		Says: "After faults stop, all input is processed within " + w.WithDefaults().Liveness.String() + ".",
 		Check: func(h *model.History) []props.Broken {
@@ -35,7 +44,11 @@ func (w World) AllProperties() []props.Property {
 		Holds:  "1 0s - heal\n",
 		Breaks: "1 0s - heal\n2 300s - alert " + engine.NotDrained + " note=5m0s\n",
 	}
-	topics := props.Property{
+}
+
+// topicsExist requires that the log of each topic can be read at the end of a run.
+func (w World) topicsExist() props.Property {
+	return props.Property{
 		Name: "topics/" + w.Name,
 		Says: "The topics of the world still exist at the end.",
 		Check: func(h *model.History) (broken []props.Broken) {
@@ -51,11 +64,6 @@ func (w World) AllProperties() []props.Property {
 		Holds:  "1 9s - observe log [t/0 @0 end=0]\n",
 		Breaks: "1 9s - observe log [t/-1 err=UNKNOWN_TOPIC_OR_PARTITION]\n",
 	}
-	all := append(slices.Clone(w.Properties), topics, w.noCrashLoop())
-	if w.Hop.Partitions > 0 {
-		return all // a hop has props.Stuck instead
-	}
-	return append(all, drains)
 }
 
 // PropertySays returns what a property requires.

@@ -55,7 +55,7 @@ type Env struct {
 	// Inbox has the requests of World.Asks.
 	Inbox Inbox
 
-	dialOwn func(port string) (net.Conn, error)
+	dialOwn func(port string) (net.Conn, error) // see [OwnPorts]. It is no exported field, because users have this type
 
 	Incarnation
 	Notes

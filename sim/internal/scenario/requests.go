@@ -11,17 +11,23 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
+// With Hop.Request, the input of a hop is HTTP requests. It is drawn as records of the pseudo-topic [model.HTTPRequests], and
+// [World.Route] turns each into an [Ask]. One input may stand for a sequence: several requests with the same ID, such as "POST
+// /orders" and then "POST /orders/{id}/pay".
+
+// mostRetries is how often a caller repeats a request that got no response.
 const mostRetries = 5
 
 // Caller sends the HTTP requests of each input.
 type Caller struct {
 	Requests []string // such as "POST /orders"
-	Retries  bool
-	// StopsEarly lets an equal share of the sequences end after each request.
+	// Retries says that a request without a response is repeated.
+	Retries bool
+	// StopsEarly cuts sequences short, so that discovery sees the state after each request. Each length is equally frequent.
 	StopsEarly bool
 }
 
-// begin returns the first request of the input with a number, and its sequence.
+// begin returns the first request of input number n, and the state in which its sequence begins.
 func (c Caller) begin(n int) (first string, s engine.Sequence) {
 	if len(c.Requests) == 0 {
 		return "", s
@@ -32,13 +38,21 @@ func (c Caller) begin(n int) (first string, s engine.Sequence) {
 	if c.Retries || len(c.Requests) > 1 {
 		s.Requests = c.Requests
 	}
-	if c.StopsEarly { // the sequences of one key end at different requests
-		s.Stop = 1 + (n%input.Keys+n/input.Keys)%len(c.Requests)
-		if len(c.Requests) > input.Keys {
-			s.Stop = 1 + n%len(c.Requests)
-		}
+	if c.StopsEarly {
+		s.Stop = c.stopsAfter(n)
 	}
 	return c.Requests[0], s
+}
+
+// stopsAfter returns after how many requests the sequence of input number n ends. The inputs take turns with [input.Keys] keys, and
+// the sequences of one key must not all have the same length.
+func (c Caller) stopsAfter(n int) int {
+	if len(c.Requests) > input.Keys {
+		return 1 + n%len(c.Requests)
+	}
+	key := n % input.Keys
+	earlierWithKey := n / input.Keys
+	return 1 + (key+earlierWithKey)%len(c.Requests)
 }
 
 // Route returns t with each input of [model.HTTPRequests] as a request to the first process.
@@ -63,7 +77,7 @@ func (w World) Route(t Traffic) Traffic {
 	return routed
 }
 
-// ownID returns the ID of an input, or "". Its other IDs refer to earlier ones.
+// ownID returns the ID of an input, or "". If it has several, that is the highest: the others refer to earlier inputs.
 func ownID(identify tap.Identify, in Input) string {
 	ids, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
 	return slices.Max(strings.Split(ids, props.And))

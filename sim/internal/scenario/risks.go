@@ -13,6 +13,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// A risk is the name of some faults or of a shape of input, such as "crash" or "flood". A user who lists it in Without accepts
+// that risk, and the test leaves it out. A new risk goes into [Risks], and into hasRisk if it covers faults.
+
 // Some of the [Risks].
 const (
 	FencingRisk      = "fencing"
@@ -25,16 +28,23 @@ const (
 	LateResponseRisk = "late-response"
 )
 
-// Risks returns what Without of a Hop or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog",
-// "flood", "quiet" and "gaps" (offset gaps), and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
-// "read-only", "closed-port", "partial-bulk", "hangs", "throttled" and "unauthorized" are the faults with these words. "partial" is a
-// database that applies only the first writes of a call. "fencing" is a final error for the commit of a transaction, as after its timeout.
-// "tombstones" leaves out those that samples or a compacted topic would bring. "start" is a server that is down while the program
-// starts, and "each-record" the faults for the writes of each record. "lull" is the kill after a commit past the end of the log, which
-// then only gets a warning. "midnight" is the end of a day between a delivery and its repetition. "partial-batch" accepts that a program
-// which flushes only by size leaves its last records waiting. "recovery" is a fault for a process that has restarted or taken over.
-// "late-response" is a write or commit that succeeds, but whose response is delayed.
-// Without can also name the untested cells in a row of the table: see [cover.UntestedRisk].
+// Risks returns what Without of a Hop or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog", "flood",
+// "quiet" and "gaps" (offset gaps), and the faults with the words "read-only", "closed-port", "partial-bulk", "hangs", "throttled"
+// and "unauthorized". The others are:
+//
+//	rejection       a write gets a final error, such as INVALID_RECORD or the status 400
+//	partial         a database applies only the first writes of a call
+//	fencing         the commit of a transaction gets a final error, as after its timeout
+//	tombstones      those that samples or a compacted topic would bring
+//	start           a server is down while the program starts
+//	each-record     the faults for the writes of each record
+//	lull            the kill after a commit past the end of the log. Such a commit then only gets a warning
+//	midnight        a day ends between a delivery and its repetition
+//	partial-batch   a program that flushes only by size leaves its last records waiting
+//	recovery        a fault for a process that has restarted or taken over
+//	late-response   a write or a commit succeeds, but its response is delayed
+//
+// Without can also name the untested cells in a row of the fault table: see [cover.UntestedRisk].
 func Risks() []string {
 	return append(schedule.VerbNames(), RejectionRisk, schedule.Bursts, schedule.Backlog, schedule.Flood,
 		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial, FencingRisk, schedule.Quiet, schedule.Gaps,
@@ -68,7 +78,8 @@ func (w World) FaultOptions(crashes bool) schedule.Options {
 	return o
 }
 
-// Accepts reports whether a schedule has a risk that Without names, or a fault that lasts longer than Hop.Outage.
+// Accepts reports whether the user has accepted the risk of a schedule, so that it is not tested: it has a risk that Without
+// names, or a fault that lasts longer than Hop.Outage.
 func (w World) Accepts(s schedule.Schedule) bool {
 	return slices.Contains(w.Without, s.Input) || slices.ContainsFunc(s.Faults, w.AcceptsFault) ||
 		s.Midnight > 0 && slices.Contains(w.Without, MidnightRisk) ||
@@ -88,7 +99,7 @@ func hasRisk(f schedule.Fault, risk string) bool {
 	switch risk {
 	case "crash":
 		return f.Verb == Downtime || f.Verb == Wipe
-	case "outage": // of all brokers
+	case "outage": // a Kafka request that fails at the start stands for an outage of all brokers
 		return f.At.AtStart() && f.At.Kind == model.Request
 	case FencingRisk:
 		return Fences(f)

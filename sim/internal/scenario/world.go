@@ -16,23 +16,24 @@ import (
 
 // World describes a test: the topics, the programs, the input, and the properties that must hold. A run does not change it.
 //
-// It is sim.World with one name for each setting. That type and its parts explain the fields.
+// Its fields, and those of the embedded types below, are documented for users in sim/world.go. sim.World also has deprecated names for
+// some of them, and sim/convert.go converts between the two.
 type World struct {
 	Name       string
-	Says       string
+	Says       string // what the world is about, in words
 	Topics     []Topic
-	Groups     []string
+	Groups     []string // the consumer groups of the programs
 	Processes  []Process
-	Input      func(rng *rand.Rand) []Input
-	Asks       func(rng *rand.Rand) []Ask
-	Properties []props.Property
-	Sometimes  []props.Sometimes
-	Drained    func(v *model.View) bool
-	Rest       engine.Patience
-	Outside    func() any
-	Services   []serve.Service
-	First      *engine.First
-	Date       time.Time
+	Input      func(rng *rand.Rand) []Input // draws the records of a run
+	Asks       func(rng *rand.Rand) []Ask   // draws the requests of a run
+	Properties []props.Property             // must hold in each run
+	Sometimes  []props.Sometimes            // must happen in some run
+	Drained    func(v *model.View) bool     // reports whether all input is processed
+	Rest       engine.Patience              // for how long the output must rest before a run ends
+	Outside    func() any                   // makes the fakes of one run
+	Services   []serve.Service              // databases and other servers
+	First      *engine.First                // what exists before the programs start
+	Date       time.Time                    // when virtual time begins
 	// Hop is zero in a world that a user has written.
 	Hop HopSettings
 
@@ -52,27 +53,27 @@ type Naming struct {
 
 // Faults says what may go wrong, and for how long.
 type Faults struct {
-	Verbs            []string
+	Verbs            []string // the kinds of fault that are drawn
 	Changes          []string
 	MaxFaults        int
-	Safety, Liveness time.Duration
-	Without          []string
+	Safety, Liveness time.Duration // for how long faults may strike, and how long the programs then get to finish
+	Without          []string      // see [Risks]
 }
 
 // Servers are the brokers and the object store of a run.
 type Servers struct {
 	Brokers       int
 	BrokerConfigs map[string]string
-	Stored        map[string][]byte
-	ListPage      int
-	OnServers     func(w World) World
+	Stored        map[string][]byte   // the objects that a run begins with
+	ListPage      int                 // how many objects a page of a listing has
+	OnServers     func(w World) World // adapts the world to real servers
 	Closing       func(h *model.History) []model.Event
 }
 
 // Summary is what a campaign adds up over its runs.
 type Summary struct {
-	Measured []props.Property
-	Evidence []props.Evidence
+	Measured []props.Property // are reported, but may break
+	Evidence []props.Evidence // counts that show that something was tested
 	Walked   func(h *model.History) map[string]int
 }
 

@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -14,8 +15,16 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
+// Package policy decides which runs one schedule needs: the run with its faults, baseline runs to compare that with, and replays
+// that confirm a failure. It describes each in a [policy.RunSpec], and calls [Backend.Play]. If it then changes the baseline of a
+// run, it calls [Backend.Judge]. runHop starts all this.
+
 // Capabilities are those of a [Backend].
 var Capabilities = policy.Capabilities{ExactReplay: true, SimulatedBaseline: true, StrictFlagName: "Hop.Strict"}
+
+// policyPaces are the paces at which package policy asks for baseline runs, the usual one first. Each has the number of its
+// input.Pace.
+var policyPaces = []Pace{UsualPace, BacklogPace, SlowPace}
 
 // Backend simulates the runs that package policy asks for, with the input of one schedule.
 type Backend struct {
@@ -29,7 +38,7 @@ type Backend struct {
 	baselineRuns map[Pace]*model.History
 }
 
-// NewBackend needs the world of a hop.
+// NewBackend returns the backend for the input of s. w must be the world of a hop, after discovery.
 func NewBackend(t *testing.T, w scenario.World, s schedule.Schedule) (*Backend, error) {
 	p, inputName, err := PacesFor(w, s)
 	if err != nil {
@@ -49,22 +58,24 @@ func runHop(t *testing.T, w scenario.World, s schedule.Schedule) (*Result, error
 	if err != nil {
 		return nil, err
 	}
-	final, steps := b.tester.Test(context.Background(), s)
+	final, checks := b.tester.Test(context.Background(), s)
 	if final.Err != nil {
 		return nil, final.Err
 	}
 	res := final.BackendData.(*Result)
-	if res != b.lastJudged { // again, so that the user's fakes are left as this run leaves them
+	if res != b.lastJudged {
+		// Other runs have followed the one that counts. Repeat it, because the user's test may read its fakes afterwards.
 		return b.simulateAndJudge(final.Spec)
 	}
-	if len(steps) > 0 {
+	if len(checks) > 0 {
+		// A check may have put another baseline into a copy of the history. res was judged by the first baseline.
 		res.History = final.History
 		res.Broken = w.Judge(final.History)
 	}
 	return res, nil
 }
 
-// Play implements [policy.Backend].
+// Play implements [policy.Backend]. It simulates one run, and judges it unless it is a baseline run.
 func (b *Backend) Play(_ context.Context, spec policy.RunSpec) policy.Run {
 	run := policy.Run{Spec: spec}
 	if spec.Purpose == policy.BaselineRun {
@@ -79,7 +90,8 @@ func (b *Backend) Play(_ context.Context, spec policy.RunSpec) policy.Run {
 	run.History = res.History
 	run.Broken = res.Broken
 	run.BackendData = res
-	if spec.MustWait { // the policy compares its findings with those from Judge, so they need that order
+	if spec.MustWait {
+		// The policy compares this replay with a run whose findings came from Judge. So list the broken properties as Judge does.
 		run.Findings = b.Judge(run)
 	} else {
 		run.Findings = b.findingsOf(run, res.Broken)
@@ -87,34 +99,38 @@ func (b *Backend) Play(_ context.Context, spec policy.RunSpec) policy.Run {
 	return run
 }
 
-// Judge implements [policy.Backend]. The user's own properties keep their results: they may read fakes that other runs have
-// changed since.
+// Judge implements [policy.Backend]. It checks the properties that use the baseline again, and lists their failures first. The other
+// properties keep their results: those of the user may read fakes that other runs have changed since.
 func (b *Backend) Judge(run policy.Run) policy.Findings {
-	kept := slices.DeleteFunc(slices.Clone(run.Broken), func(b props.Broken) bool { return confirm.UsesBaseline(b.Kind()) })
+	otherFailures := slices.DeleteFunc(slices.Clone(run.Broken), func(b props.Broken) bool { return confirm.UsesBaseline(b.Kind()) })
 	byBaseline := slices.DeleteFunc(slices.Clone(b.world.Properties), func(p props.Property) bool { return !confirm.UsesBaseline(p.Kind()) })
-	return b.findingsOf(run, append(props.Judge(run.History, byBaseline), kept...))
+	return b.findingsOf(run, append(props.Judge(run.History, byBaseline), otherFailures...))
 }
 
+// findingsOf adds to the broken properties of a run whether it has ended too early, and its open questions if nothing is broken.
 func (b *Backend) findingsOf(run policy.Run, broken []props.Broken) policy.Findings {
-	f := policy.Findings{Broken: broken, NeedsFullRest: b.worldFor(run.Spec).Hasty(run.History)}
+	endedTooEarly := b.worldFor(run.Spec).Hasty(run.History)
+	f := policy.Findings{Broken: broken, NeedsFullRest: endedTooEarly}
 	if len(broken) == 0 {
 		f.Questions = b.world.Hop.Judge.OpenQuestions(run.History)
 	}
 	return f
 }
 
-// worldFor returns the world of a judged run.
+// worldFor returns the world of a judged run, with the longer waits that a replay may ask for.
 func (b *Backend) worldFor(spec policy.RunSpec) scenario.World {
 	w := b.world
 	if spec.FullRest {
 		w.Rest = w.Rest.Full()
 	}
 	if spec.MustWait {
-		w.Hop.EndWaitAfterFaults = w.Hop.Patience(Capabilities.MaxWaitForLateWrites())
+		w.Hop.EndWaitAfterFaults = w.Hop.ExtendWait(Capabilities.MaxWaitForLateWrites())
 	}
 	return w
 }
 
+// simulateAndJudge plays a run. Before it judges the history, it appends the event with the claims and the baseline, which the
+// properties read.
 func (b *Backend) simulateAndJudge(spec policy.RunSpec) (*Result, error) {
 	w := b.worldFor(spec)
 	res, err := runOnce(b.t, w, spec.Schedule)
@@ -127,6 +143,7 @@ func (b *Backend) simulateAndJudge(spec policy.RunSpec) (*Result, error) {
 	return res, nil
 }
 
+// simulateBaseline plays a run without faults, in the order of records that spec states, or else at its pace.
 func (b *Backend) simulateBaseline(spec policy.RunSpec) (*model.History, error) {
 	b.lastJudged = nil
 	simulate := NewBaselinePlayer(b.t, spec.Schedule.Seed)
@@ -134,6 +151,9 @@ func (b *Backend) simulateBaseline(spec policy.RunSpec) (*model.History, error) 
 		return simulate(b.paces.InOrder(spec.RecordOrder), UsualPace)
 	}
 	pace := Pace(spec.Pace)
+	if !slices.Contains(policyPaces, pace) {
+		return nil, fmt.Errorf("package policy asks for a baseline run at the unknown pace %d: see policyPaces", spec.Pace)
+	}
 	h, err := simulate(b.paces.At(pace), pace)
 	b.baselineRuns[pace] = h
 	return h, err
@@ -149,7 +169,7 @@ func (b *Backend) FullBaseline(s schedule.Schedule) (_ *props.Reference, finishe
 	if err != nil {
 		return nil, nil, err
 	}
-	for _, pace := range []Pace{UsualPace, BacklogPace, SlowPace} {
+	for _, pace := range policyPaces {
 		if h := b.baselineRuns[pace]; !h.TimedOut() {
 			finished = append(finished, h)
 		}

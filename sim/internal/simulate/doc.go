@@ -9,8 +9,18 @@
 //	what sim/internal/run gets of a world                 world.go, inbox.go, objects.go
 //	how the runs that the policy asks for are played      backend.go
 //	when and in which order a baseline run gets records   pace.go, order.go
+//	the world of a baseline run                           baseline.go
 //	when rules are checked, and what they see             rules.go
 //	the lines of the user's code in a history             lines.go
 //	a failure of the test itself, such as t.Error         own_failure.go
 //	how a test builds itself again with the changed Go    plain_go.go
+//
+// # A new pace
+//
+// Declare it in pace.go, and in sim/commands_hop.go. Then add it where paces are listed:
+//
+//	for the baseline of discovery    playBaseline in hop/step_output.go
+//	for the baseline of a schedule   sim/input/pace.go, baselinePaces in sim/support/policy/reference.go, and policyPaces in backend.go
+//
+// In sim/input it must have the same number as here, because live mode converts paces by their numbers.
 package simulate

@@ -9,7 +9,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// inbox is the [scenario.Inbox] of one life.
+// A program that takes requests, and no records, gets them from Env.Inbox. Each request ("ask") and each answer becomes a note in
+// the history, from which the properties learn what the program has accepted.
+
+// inbox is the [scenario.Inbox] of one life, which is one process from its start to its end. All lives of a run share asks.
 type inbox struct {
 	asks *engine.Asks
 	life *tap.Life

@@ -15,6 +15,13 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
+// The right result of a program may depend on the order in which it takes records from different partitions, and a fault changes
+// that order. So before a difference from the baseline counts, package policy asks for a baseline run with the order of the failed
+// run.
+//
+// An order lists records by their rank, which is the place of their ID among all sorted IDs. With {2, 0, 1}, the third record
+// comes first.
+
 // InOrder returns the world in which one replica gets the records one by one, in an order.
 func (p *Paces) InOrder(order []int) scenario.World {
 	w := p.At(BacklogPace)
@@ -32,41 +39,53 @@ func Ordered(all []scenario.Input, partitions int, identify tap.Identify, order 
 	if !known {
 		return SlowPace.Of(all, partitions)
 	}
-	ids := make([]string, len(all))
-	turn := make(map[string]int)
+	turns := turnsIn(order, all, identify)
+	latestTurn := make(map[int]int) // by partition
+	indexes := make([]int, len(all))
 	for i, in := range all {
-		id, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
-		if id != "" && in.Kind != model.InputAborted {
-			ids[i] = slices.Max(strings.Split(id, props.And))
-			turn[ids[i]] = 0
-		}
+		turns[i] = max(turns[i], latestTurn[partition(in)]) // no record overtakes another of its partition
+		latestTurn[partition(in)] = turns[i]
+		indexes[i] = i
 	}
-	for rank, id := range slices.Sorted(maps.Keys(turn)) {
-		turn[id] = slices.Index(order, rank)
-	}
-	turns := make([]int, len(all))
-	places := make([]int, len(all))
-	last := make(map[int]int)
-	for i, in := range all {
-		last[partition(in)] = max(last[partition(in)], turn[ids[i]])
-		turns[i] = last[partition(in)]
-		places[i] = i
-	}
-	slices.SortStableFunc(places, func(a, b int) int { return cmp.Compare(turns[a], turns[b]) })
+	slices.SortStableFunc(indexes, func(a, b int) int { return cmp.Compare(turns[a], turns[b]) })
 	ordered := make([]scenario.Input, len(all))
-	for i, from := range places {
+	for i, from := range indexes {
 		ordered[i] = all[from]
 	}
 	return spaced(ordered, slowGapFor(len(all)))
 }
 
-// partitionOf returns the partition of each input. It is not known if some record has neither a key nor a lane.
-func partitionOf(all []scenario.Input, partitions int) (_ func(scenario.Input) int, known bool) {
+// turnsIn returns the turn of each input, which is its place in an order. It is 0 for an input that has no ID or is aborted, and -1 for
+// one that the order lacks.
+func turnsIn(order []int, all []scenario.Input, identify tap.Identify) []int {
+	ids := make([]string, len(all))
+	turnByID := make(map[string]int)
+	for i, in := range all {
+		id, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
+		if id != "" && in.Kind != model.InputAborted {
+			ids[i] = slices.Max(strings.Split(id, props.And)) // its other IDs refer to earlier records
+			turnByID[ids[i]] = 0
+		}
+	}
+	for rank, id := range slices.Sorted(maps.Keys(turnByID)) {
+		turnByID[id] = slices.Index(order, rank)
+	}
+	turns := make([]int, len(all))
+	for i, id := range ids {
+		turns[i] = turnByID[id]
+	}
+	return turns
+}
+
+// partitionOf returns a function that gives the partition of an input. known is false if some record has neither a key nor an Input.Lane,
+// so that the producer chooses.
+func partitionOf(all []scenario.Input, partitions int) (partition func(scenario.Input) int, known bool) {
 	byKey := kgo.StickyKeyPartitioner(nil).ForTopic("")
-	return func(in scenario.Input) int {
+	partition = func(in scenario.Input) int {
 		if in.Lane > 0 {
 			return int(in.Lane) % partitions
 		}
 		return byKey.Partition(&kgo.Record{Key: in.Key}, partitions)
-	}, !slices.ContainsFunc(all, func(in scenario.Input) bool { return in.Key == nil && in.Lane == 0 })
+	}
+	return partition, !slices.ContainsFunc(all, func(in scenario.Input) bool { return in.Key == nil && in.Lane == 0 })
 }

@@ -9,14 +9,17 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 )
 
-// GoTestPart is the part that has failed, if code of the user has called t.Error or t.Fatal.
+// An "own failure" is one of the test, and not of the program: a fake or a rule panics, or the user's code calls t.Error. It is a
+// harness.Error, and no run is judged after it. Some callers only try a run and drop its error, so a package variable keeps the
+// failure until [WatchOwnFailures] returns. That is safe because simulated runs are never concurrent.
+
+// GoTestPart is how a harness.Error names the part of the test that has failed, if code of the user has called t.Error or t.Fatal.
 const GoTestPart = "its Go test"
 
 // ownFailure is the first failure of the test itself within the innermost call of [WatchOwnFailures], or nil.
 var ownFailure error
 
-// noteOwnFailure returns err. If the test itself has failed, the calls of [WatchOwnFailures] around it fail too, even if code between
-// them only tries a run, and drops its error.
+// noteOwnFailure keeps err in ownFailure if it is the first failure of the test itself. It returns err in any case.
 func noteOwnFailure(err error) error {
 	if ownFailure == nil && harness.In(err) != nil {
 		ownFailure = err
@@ -24,8 +27,9 @@ func noteOwnFailure(err error) error {
 	return err
 }
 
-// WatchOwnFailures returns the result of some runs. It also returns an error if the test has panicked, failed or skipped meanwhile. A fake that
-// reports an error may have answered wrongly too, so those runs say nothing about the program.
+// WatchOwnFailures calls play, which plays some runs, and returns its result. It also returns an error if the test has panicked,
+// failed or skipped meanwhile. A fake that reports an error may have answered wrongly too, so those runs say nothing about the
+// program. Calls may be nested: the outer one then fails too.
 func WatchOwnFailures[T any](t *testing.T, play func() (T, error)) (result T, err error) {
 	outer := ownFailure
 	failedBefore := t.Failed()
@@ -36,7 +40,7 @@ func WatchOwnFailures[T any](t *testing.T, play func() (T, error)) (result T, er
 	}()
 	result, err = harness.Value(harness.AnyCode, play)
 	switch hasReported := t.Failed() && !failedBefore || t.Skipped(); {
-	case harness.In(err) != nil:
+	case harness.In(err) != nil: // play has returned the failure itself
 	case ownFailure != nil:
 		err = ownFailure
 	case hasReported:

@@ -44,9 +44,10 @@ func Run(t *testing.T, w scenario.World, s schedule.Schedule) (*Result, error) {
 	return res, nil
 }
 
+// runAndJudge leaves the run of a hop to package policy, which needs further runs to judge it. Any other world runs once.
 func runAndJudge(t *testing.T, w scenario.World, s schedule.Schedule) (*Result, error) {
 	w = w.WithDefaults()
-	if w.Hop.Judge != nil && w.Input != nil {
+	if needsBaseline := w.Hop.Judge != nil && w.Input != nil; needsBaseline {
 		return runHop(t, w, s)
 	}
 	res, err := runOnce(t, w, s)
@@ -72,14 +73,14 @@ func runOnce(t *testing.T, w scenario.World, s schedule.Schedule) (*Result, erro
 		return nil, err
 	}
 	var res *run.Result
-	err := halt.During(func() string { return describeOpen(s) }, func() (err error) {
+	err := halt.During(func() string { return describeRun(s) }, func() (err error) {
 		res, err = playAndCheckRules(t, w, s)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	if w.Hop.KeepFirstData != nil {
+	if w.Hop.IsSetupRun() {
 		w.Hop.KeepFirstData(res.Kept)
 	}
 	return &Result{
@@ -88,8 +89,8 @@ func runOnce(t *testing.T, w scenario.World, s schedule.Schedule) (*Result, erro
 	}, nil
 }
 
-// describeOpen describes a simulated run that has not ended.
-func describeOpen(s schedule.Schedule) string {
+// describeRun names the run of s, for the message if the test is interrupted during it.
+func describeRun(s schedule.Schedule) string {
 	if len(s.Faults) == 0 {
 		return fmt.Sprintf("seed %d, without faults", s.Seed)
 	}

@@ -16,6 +16,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
+// Package run does not know a [scenario.World]. This file converts one, with a schedule, to the [run.World] of a single run. It
+// also converts what a program gets back from the run: see envFrom.
+
 // playWorld is [run.Play] for a caller that may drop its error: see [noteOwnFailure].
 func playWorld(t *testing.T, w run.World, s schedule.Schedule) (*run.Result, error) {
 	res, err := run.Play(t, w, s)
@@ -30,19 +33,29 @@ func worldForRun(w scenario.World, s schedule.Schedule) run.World {
 		Name: w.Name, Groups: w.Groups, Procs: w.Procs(),
 		Traffic: func() (run.Traffic, error) { return trafficForRun(w, s) },
 
+		// The servers, and what they hold at first.
 		Brokers: w.Brokers, BrokerConfigs: w.BrokerConfigs, NewPartitions: w.Hop.Partitions,
-		Objects: objects(w), Outside: w.Outside, Tables: tablesOf, Services: w.Services, Setup: w.Hop.KeepFirstData != nil, First: w.First,
+		Objects: objects(w), Outside: w.Outside, Tables: tablesOf, Services: w.Services,
+		Setup: w.Hop.IsSetupRun(), First: w.First,
 
+		// How the history names records and rows.
 		Identify: w.Identify, Describe: w.Describe, Classify: w.Classify, Rows: w.Rows,
 
-		Date: w.Begins(), Later: w.Hop.StartsLaterBy + s.StartDelay(w.Begins().Add(w.Hop.StartsLaterBy)),
-		Safety: timing.FaultWindow(w.Safety) + s.Idle() + s.InputPauses(), Liveness: w.Hop.Patience(w.Liveness),
-		WaitsForProgress: w.IsHop(), Probe: w.Hop.Probe, Health: w.Hop.Health, ClosesIdle: s.Idle() > 0,
+		// When the run begins.
+		Date:  w.Begins(),
+		Later: w.Hop.StartsLaterBy + s.StartDelay(w.Begins().Add(w.Hop.StartsLaterBy)),
+
+		// For how long faults may strike, and what else the program meets.
+		Safety: timing.FaultWindow(w.Safety) + s.Idle() + s.InputPauses(),
+		Outage: w.Hop.Outage, Probe: w.Hop.Probe, Health: w.Hop.Health, ClosesIdle: s.Idle() > 0,
+
+		// When the run ends.
+		Liveness: w.Hop.ExtendWait(w.Liveness), WaitsForProgress: w.IsHop(), PerRecord: w.Hop.TimePerRecord,
 		Drained: w.Drained, Rest: waits.Rest, EndWait: waits.EndWait, EndWaitAfterFaults: w.Hop.EndWaitAfterFaults,
-		Outage: w.Hop.Outage, PerRecord: w.Hop.TimePerRecord,
 	}
-	r.IsMostlyIdle = timing.Period > 0 || w.Hop.Probe != nil // other schedules keep the digest that a release has saved
-	if timing.IsSlow() {                                     // the request of a fault may come only after the last commit
+	// The shortcut for idle time changes the digest. So only slow sinks and probes get it, and saved schedules of others stay valid.
+	r.IsMostlyIdle = timing.Period > 0 || w.Hop.Probe != nil
+	if timing.IsSlow() { // the request at which a fault strikes may come only after the last commit
 		r.Quiet = max(engine.Quiet, waits.EndWait)
 	}
 	if w.Hop.RecordsLines {
@@ -60,6 +73,7 @@ func worldForRun(w scenario.World, s schedule.Schedule) run.World {
 	return r
 }
 
+// trafficForRun draws the records and requests of s, and converts them to the types of package engine. Lookup records come first.
 func trafficForRun(w scenario.World, s schedule.Schedule) (run.Traffic, error) {
 	t, err := w.Draw(s)
 	if err != nil {
@@ -82,7 +96,7 @@ func trafficForRun(w scenario.World, s schedule.Schedule) (run.Traffic, error) {
 	return all, nil
 }
 
-// envFrom returns what a program sees of its life.
+// envFrom returns the Env that a program gets at one start.
 func envFrom(e run.Env) scenario.Env {
 	env := scenario.Env{
 		Kafka: e.Kafka, Objects: e.Objects, Call: e.Call, Outside: e.Outside, OnEnd: e.OnEnd,
@@ -101,7 +115,7 @@ func tablesOf(outside any) ([]model.Event, error) {
 	return nil, nil
 }
 
-// objects returns the store of a new run.
+// objects returns the object store of a new run, which has the objects of World.Stored.
 func objects(w scenario.World) *Objects {
 	o := NewObjects()
 	o.Page = w.ListPage
