@@ -182,7 +182,7 @@ func TestEachCauseHasATestAndASection(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range cause.All {
-		saved, _ := filepath.Glob("../../cmd/live/cli/testdata/cures/*/" + strings.ReplaceAll(c.Name, " ", "-") + schedule.Ending) // the pattern is valid
+		saved, _ := filepath.Glob("../../cmd/live/testdata/cases/cures/*/" + strings.ReplaceAll(c.Name, " ", "-") + schedule.Ending) // the pattern is valid
 		inLive := strings.Contains(string(live), `"`+c.Name+`"`) || strings.Contains(string(situations), "'"+c.Name+"'")
 		if !inLive && len(saved) == 0 && !slices.ContainsFunc(mistakes, func(m mistake) bool { return m.cause == c.Name }) {
 			t.Errorf("no program has the mistake %q", c.Name)

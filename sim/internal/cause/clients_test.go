@@ -11,7 +11,7 @@ import (
 
 const repository = "../../../"
 
-// TestClientCuresAreTested wants a schedule for each row. `.ci/more cures` plays all schedules in these folders.
+// TestClientCuresAreTested wants a schedule for each row. `.ci/check cures more/cures` plays all schedules in these folders.
 func TestClientCuresAreTested(t *testing.T) {
 	for _, c := range clientCures {
 		programs := []string{c.client}
@@ -55,7 +55,7 @@ func wantSchedules(t *testing.T, program, cause string, least int) {
 	t.Helper()
 	pattern := strings.ReplaceAll(program+"/"+cause, " ", "-") + "*.schedule"
 	simulated, _ := filepath.Glob(repository + "sim/clients/cures/testdata/" + pattern) // the pattern is valid
-	if live, _ := filepath.Glob(repository + "cmd/live/cli/testdata/cures/" + pattern); len(simulated)+len(live) < least {
+	if live, _ := filepath.Glob(livePrograms + pattern); len(simulated)+len(live) < least {
 		t.Errorf("a cure has no test: want %d of %s", least, pattern)
 	}
 }

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	livePrograms      = repository + "cmd/live/cli/testdata/cures/"
+	livePrograms      = repository + "cmd/live/testdata/cases/cures/"
 	simulatedPrograms = repository + "sim/clients/cures/"
 
 	property      = `"(?:--)?([a-z]+(?:\.[a-z-]+)+|acks)["=]`
@@ -33,15 +33,15 @@ var curedPrograms = []struct{ client, file, setting, onlyForTest string }{
 	{model.KafkaGo, simulatedPrograms + "kafkago_test.go", goField, "Completion"},
 	{model.Sarama, simulatedPrograms + "sarama_test.go", goField, ""},
 	{model.Watermill, simulatedPrograms + "watermill_test.go", goField, "Max"},
-	{model.Librdkafka, livePrograms + "with_librdkafka.py", property, "linger.ms enable.auto.commit"},
-	{model.KafkaPython, livePrograms + "with_kafka_python.py", pythonKeyword, "linger_ms max_records"},
-	{model.Aiokafka, livePrograms + "with_aiokafka.py", pythonKeyword, "auto_commit_interval_ms"},
-	{quix, livePrograms + "with_quix.py", `[(,]\s*(\w+)=`, "commit_every stateful"},
-	{model.KafkaJS, livePrograms + "with_kafkajs.js", jsField, "logLevel setTimeout"},
-	{nestJS, livePrograms + "with_nest.js", jsField, "producerOnlyMode controllers consumer subscribe transport"},
-	{model.JavaClient, livePrograms + "WithJava.java", property, "linger.ms max.poll.records"},
-	{model.JavaClient, livePrograms + "WithSpring.java", property, "spring.main.web-application-type"},
-	{model.Flink, livePrograms + "WithFlink.java", property + `|\.((?:set|enable)\w+)\([^"n]`, "setParallelism"},
+	{model.Librdkafka, livePrograms + "librdkafka/with_librdkafka.py", property, "linger.ms enable.auto.commit"},
+	{model.KafkaPython, livePrograms + "kafka-python/with_kafka_python.py", pythonKeyword, "linger_ms max_records"},
+	{model.Aiokafka, livePrograms + "aiokafka/with_aiokafka.py", pythonKeyword, "auto_commit_interval_ms"},
+	{quix, livePrograms + "Quix-Streams/with_quix.py", `[(,]\s*(\w+)=`, "commit_every stateful"},
+	{model.KafkaJS, livePrograms + "KafkaJS/with_kafkajs.js", jsField, "logLevel setTimeout"},
+	{nestJS, livePrograms + "NestJS/with_nest.js", jsField, "producerOnlyMode controllers consumer subscribe transport"},
+	{model.JavaClient, livePrograms + "Java/WithJava.java", property, "linger.ms max.poll.records"},
+	{model.JavaClient, livePrograms + "Spring/WithSpring.java", property, "spring.main.web-application-type"},
+	{model.Flink, livePrograms + "Flink/WithFlink.java", property + `|\.((?:set|enable)\w+)\([^"n]`, "setParallelism"},
 }
 
 // TestCuresNameTheirSettings fails if a cured program has a setting that no cure for its client names. A user who follows the text
