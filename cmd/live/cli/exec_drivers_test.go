@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/pgrun"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
@@ -62,32 +61,6 @@ func testVariants(t *testing.T, command string, flags []string, variants ...vari
 			t.Logf("%s %q after %d runs: %s. %s %q\n%s", l.Verdict, l.Broken, l.Runs, l.Witness, l.Fault, l.Warnings, l.Table)
 			if v.breaks == "" && status != 0 || v.breaks != "" && (l.Runs == 0 || !slices.Contains(l.Broken, v.breaks)) {
 				t.Errorf("status %d, %s %s", status, l.Why, stderr)
-			}
-		})
-	}
-}
-
-// driverCase is a command, the last arguments of its wrong and its correct form, and the fault that shows the mistake.
-type driverCase struct {
-	flags                                []string
-	command, wrong, right, fault, breaks string
-}
-
-// testSchedules gives each wrong program its fault. Its correction gets the same fault, or a campaign in the long form.
-func testSchedules(t *testing.T, cases map[string]driverCase) {
-	for name, c := range cases {
-		t.Run(name, func(t *testing.T) {
-			if !strings.HasPrefix(name, "rule") {
-				c.flags = append(c.flags, "--claim="+once)
-			}
-			saved := savedAs(t, "schedule", "world program\nseed 1\n"+c.fault+"\n")
-			l, stderr, status := runExec(t, strings.Fields(c.command+" "+c.wrong), append(c.flags, "--schedule="+saved)...)
-			if !slices.Contains(l.Broken, c.breaks) {
-				t.Errorf("the wrong program: status %d, broken %q, %s %s", status, l.Broken, l.Why, stderr)
-			}
-			faults := effort.Pick("--schedule="+saved, "--kills=8")
-			if l, stderr, status = runExec(t, strings.Fields(c.command+" "+c.right), append(c.flags, faults)...); l.Verdict != "held" {
-				t.Errorf("the correct program: status %d, %s %s %s %s", status, l.Witness, l.Fault, l.Why, stderr)
 			}
 		})
 	}

@@ -23,7 +23,7 @@ func BenchmarkFirstRows(b *testing.B) {
 	for flag, c := range map[string]struct{ program, first string }{
 		"--postgres": {"psycopg/with_psycopg.py", "postgres.sql"},
 		"--mysql":    {"pymysql/with_pymysql.py", "mysql.sql"},
-		"--mongodb":  {"../../../cli/testdata/stores/with_pymongo.py", "../../../cli/testdata/stores/accounts.json"},
+		"--mongodb":  {"pymongo/with_pymongo.py", "accounts.json"},
 	} {
 		b.Run(flag[2:], func(b *testing.B) {
 			var costs []auditCost

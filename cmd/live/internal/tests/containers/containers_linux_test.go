@@ -69,9 +69,9 @@ func TestMongoDB(t *testing.T) {
 		t.Run(mode, func(t *testing.T) {
 			dir := project(t, map[string]string{
 				"hopcheck.yaml": "dir: /app\ncommand: python billing.py " + mode + "\nmongodb: accounts.json\nrecords: 8\n" + c.key,
-				"accounts.json": text(programs + "stores/accounts.json"),
+				"accounts.json": text(cases + "databases/accounts.json"),
 			})
-			image := debian(map[string]string{"billing.py": text(programs + "stores/with_pymongo.py"), "orders.py": text(cases + "databases/orders.py")})
+			image := debian(map[string]string{"billing.py": text(cases + "databases/pymongo/with_pymongo.py"), "orders.py": text(cases + "databases/orders.py")})
 			wantEnd(t, dockerRun(t, dir, image, "--user", c.user), c.status, c.want)
 		})
 	}
