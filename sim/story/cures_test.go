@@ -177,14 +177,10 @@ func TestEachCauseHasATestAndASection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	situations, err := os.ReadFile("../../.ci/more") // its programs need clients in other languages
-	if err != nil {
-		t.Fatal(err)
-	}
+	inCases := casesOfLiveExec(t)
 	for _, c := range cause.All {
-		saved, _ := filepath.Glob("../../cmd/live/testdata/cases/cures/*/" + strings.ReplaceAll(c.Name, " ", "-") + schedule.Ending) // the pattern is valid
-		inLive := strings.Contains(string(live), `"`+c.Name+`"`) || strings.Contains(string(situations), "'"+c.Name+"'")
-		if !inLive && len(saved) == 0 && !slices.ContainsFunc(mistakes, func(m mistake) bool { return m.cause == c.Name }) {
+		inLive := strings.Contains(string(live), `"`+c.Name+`"`)
+		if !inLive && !strings.Contains(inCases, "\ncause: "+c.Name+"\n") && !slices.ContainsFunc(mistakes, func(m mistake) bool { return m.cause == c.Name }) {
 			t.Errorf("no program has the mistake %q", c.Name)
 		}
 		_, section, _ := strings.Cut(string(page), "\n## "+strings.ToUpper(c.Name[:1])+c.Name[1:]+"\n")
@@ -195,6 +191,21 @@ func TestEachCauseHasATestAndASection(t *testing.T) {
 			t.Errorf("docs/reference/clients.md needs a row %q with this cure: %s", c.Name, c.Cure)
 		}
 	}
+}
+
+// casesOfLiveExec returns the text of the cases whose programs need clients in other languages, or replication.
+func casesOfLiveExec(t *testing.T) (all string) {
+	files, _ := filepath.Glob("../../cmd/live/testdata/cases/*/*/case.txt") // the pattern is valid
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(string(text), "\nmode: test\n") {
+			all += string(text)
+		}
+	}
+	return all
 }
 
 // TestOwnIDAndSecretKey has an ID that is a UUID, and an idempotency key that looks like a token.
