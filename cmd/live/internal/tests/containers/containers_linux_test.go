@@ -14,7 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
-const programs, cases = root + "/cmd/live/cli/testdata/", root + "/cmd/live/testdata/cases/"
+const cases = root + "/cmd/live/testdata/cases/"
 
 var addHost = []string{"--add-host", "kafka:127.0.0.1"}
 
@@ -46,8 +46,8 @@ func TestPostgreSQL(t *testing.T) {
 		{"right", "1000", 0, "at least once: held"},
 	} {
 		t.Run(c.mode+"/"+c.user, func(t *testing.T) {
-			dir := project(t, map[string]string{"hopcheck.yaml": inGuide("yaml"), "schema.sql": text(programs + "crashes/schema.sql")})
-			image := debian(map[string]string{"billing.py": "import sys\nsys.argv.append('" + c.mode + "')\n" + text(programs+"crashes/loader.py")})
+			dir := project(t, map[string]string{"hopcheck.yaml": inGuide("yaml"), "schema.sql": text(cases + "crashes/schema.sql")})
+			image := debian(map[string]string{"billing.py": "import sys\nsys.argv.append('" + c.mode + "')\n" + text(cases+"crashes/loader/loader.py")})
 			wantEnd(t, dockerRun(t, dir, image, "--user", c.user), c.status, c.want)
 			if _, err := os.Stat(filepath.Join(dir, "exec/report.html")); (err == nil) != (c.user == "0") {
 				t.Errorf("the report: %v", err)
@@ -92,8 +92,8 @@ func TestSmallImages(t *testing.T) {
 }
 
 func TestDatabaseWithoutTmp(t *testing.T) {
-	dir := project(t, map[string]string{"hopcheck.yaml": inGuide("yaml"), "schema.sql": text(programs + "crashes/schema.sql")})
-	image := debian(map[string]string{"billing.py": "import sys\nsys.argv.append('wrong')\n" + text(programs+"crashes/loader.py")})
+	dir := project(t, map[string]string{"hopcheck.yaml": inGuide("yaml"), "schema.sql": text(cases + "crashes/schema.sql")})
+	image := debian(map[string]string{"billing.py": "import sys\nsys.argv.append('wrong')\n" + text(cases+"crashes/loader/loader.py")})
 	image.Tmp = false
 	wantEnd(t, dockerRun(t, dir, image, "--user", "1000"), exit.NotRun, "add --tmpfs /tmp")
 	wantEnd(t, dockerRun(t, dir, image), exit.Broken, "at least once: no")
