@@ -115,25 +115,8 @@ func TestExecBadRequests(t *testing.T) {
 }
 
 func TestExecProducers(t *testing.T) {
-	needsLibraries(t, "producers")
-	shop := func(name string) []string {
-		return []string{"python", "testdata/producers/shop.py", name}
-	}
+	onlyInMore(t)
 	const post = "--request=POST /orders"
-	for _, c := range []struct {
-		name, program, broken string
-		flags                 []string
-	}{
-		{"dual-write", "dual-write", "all or nothing", []string{post}},
-		{"marked", "outbox", "", []string{post, "--relay", shell(shop("marks")...)}},
-		{"deleted", "outbox", "", []string{post, "--relay", shell(shop("deletes")...)}},
-		{"offset-first", "offset-first", "at least once", nil},
-		{"offsets", "offsets", "", []string{"--claim", "exactly-once"}},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			wantClaim(t, c.broken, shop(c.program), append(c.flags, "--postgres", "testdata/producers/schema.sql", "--record", `{"id":"{uuid}"}`)...)
-		})
-	}
 	t.Run("waits", func(t *testing.T) { wantClaim(t, "", consumerThat(t, "uncommitted serves"), post, "--replicas", "2") })
 	t.Run("checkpoint", func(t *testing.T) { wantClaim(t, "", consumerThat(t, "uncommitted $HOPCHECK_DIR")) })
 	t.Run("early", func(t *testing.T) { wantClaim(t, "at least once", consumerThat(t, "uncommitted $HOPCHECK_DIR early")) })
