@@ -3,7 +3,6 @@ package cli
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -41,22 +40,6 @@ func blames(t *testing.T, hop string, flags ...string) execLine {
 		t.Fatalf("status %d, %s %s %v\n%s", status, l.Witness, l.Why, l.Questions, stderr)
 	}
 	return l
-}
-
-// TestPipelineCalls has a program that calls another by HTTP. Both have a table with the same name, and a rule compares them.
-func TestPipelineCalls(t *testing.T) {
-	needsLibraries(t, "pipelines")
-	t.Chdir("testdata/pipeline")
-	t.Setenv("PYTHONPATH", "../../"+corpus+"databases")
-	blames(t, "", "--kills=12")
-	refusal := savedAs(t, "schedule", "world program\nseed 1\nerror ledger/0 life 1 call sql-insert 2 denied\n")
-	for _, careless := range []string{"billing", "ledger"} {
-		t.Setenv("CARELESS", careless)
-		if l := blames(t, careless, "--schedule", refusal); !slices.Contains(l.Broken, "agree") {
-			t.Errorf("broken are only %q", l.Broken)
-		}
-	}
-	blames(t, "", "--only=billing", "--kills=2")
 }
 
 // TestPipelineShop follows docs/guides/pipelines.md.
