@@ -173,14 +173,9 @@ func TestEachCauseHasATestAndASection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	live, err := os.ReadFile("../../cmd/live/cli/exec_replication_test.go") // simulations have no replication
-	if err != nil {
-		t.Fatal(err)
-	}
 	inCases := casesOfLiveExec(t)
 	for _, c := range cause.All {
-		inLive := strings.Contains(string(live), `"`+c.Name+`"`)
-		if !inLive && !strings.Contains(inCases, "\ncause: "+c.Name+"\n") && !slices.ContainsFunc(mistakes, func(m mistake) bool { return m.cause == c.Name }) {
+		if !strings.Contains(inCases, "\ncause: "+c.Name+"\n") && !slices.ContainsFunc(mistakes, func(m mistake) bool { return m.cause == c.Name }) {
 			t.Errorf("no program has the mistake %q", c.Name)
 		}
 		_, section, _ := strings.Cut(string(page), "\n## "+strings.ToUpper(c.Name[:1])+c.Name[1:]+"\n")

@@ -1,4 +1,4 @@
-<!-- Kafka Connect and Debezium's connector for PostgreSQL (Apache-2.0), and a logger (MIT). `.ci/more debezium` copies them into its cache. -->
+<!-- Kafka Connect and Debezium's connector for PostgreSQL (Apache-2.0), and a logger (MIT). `.ci/check findings/debezium` copies them into its cache. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.hopcheck</groupId>
