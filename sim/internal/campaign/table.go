@@ -19,12 +19,13 @@ import (
 
 // faultTable is the plan of a campaign's table, with what its runs have shown so far.
 type faultTable struct {
-	plan                 *faultplan.Plan // nil: there is no table
+	plan *faultplan.Plan // nil: there is no table
+	// refusalRecordChooser picks the records whose writes each get an error of their own.
 	refusalRecordChooser refusalRecordChooser
 	problems             problemList // empty without Campaign.KeepGoing
 	// weakAcksLoss is the first loss by acks=1 or acks=0, and partialBatchFailure the failure of a partial batch: see [isPostponed].
 	weakAcksLoss, partialBatchFailure *finding
-	// survivedWeakAcksLostWrite says that a run has lost a write by such acks, and no record.
+	// survivedWeakAcksLostWrite says that the broker has lost a write with such acks in some run, but that no input record was lost.
 	survivedWeakAcksLostWrite bool
 	survivedBacklog           bool // in a run without faults
 }
@@ -32,6 +33,15 @@ type faultTable struct {
 // postponedFinding returns the finding that counts if there is no other, or nil.
 func (t *faultTable) postponedFinding() *finding {
 	return cmp.Or(t.weakAcksLoss, t.partialBatchFailure)
+}
+
+// separatePlan returns a second plan for the same baseline: see [faultTableFiller.retryFailedCells].
+func (c Campaign) separatePlan(p *schedulePlayer, baseline baselineRuns) *faultplan.Plan {
+	plan := c.newPlan(p.allowedFaults(), new(refusalRecordChooser), baseline.serverCanCrash)
+	for i, h := range baseline.histories {
+		plan.Learn(p.newSchedule(c.Seed+uint64(i)), h)
+	}
+	return plan
 }
 
 // fillFaultTable runs the schedules of the table. It returns the campaign's first finding, which may be that of the baseline, or nil.
@@ -46,11 +56,8 @@ func (c Campaign) fillFaultTable(p *schedulePlayer, builder *reportBuilder, base
 		return filler.finding, nil
 	}
 	if c.triesFailedCellsFirst() {
-		ownPlan := c.newPlan(p.allowedFaults(), new(refusalRecordChooser), baseline.serverCanCrash)
-		for i, h := range baseline.histories {
-			ownPlan.Learn(p.newSchedule(c.Seed+uint64(i)), h)
-		}
-		if err := filler.retryFailedCells(c.First, ownPlan); err != nil {
+		cellsOfLastFailure := c.First
+		if err := filler.retryFailedCells(cellsOfLastFailure, c.separatePlan(p, baseline)); err != nil {
 			return nil, err
 		}
 	}
@@ -149,7 +156,7 @@ func (f *faultTableFiller) countRunAndNoteFinding(s schedule.Schedule, res *simu
 	table := f.table
 	builder := f.reportBuilder
 	report := builder.report
-	lostWrite := weakAcks(res.History) != ""
+	leaderLostWrite := weakAcks(res.History) != ""
 	switch {
 	case f.finding != nil: // the first finding stays
 		builder.addRun(s, res)
@@ -157,14 +164,14 @@ func (f *faultTableFiller) countRunAndNoteFinding(s schedule.Schedule, res *simu
 		builder.addRun(s, res)
 		table.partialBatchFailure = newFinding(s, res, builder.targetProperty, report.Schedules)
 		f.player.logProgressMessage("the test will fail. " + leavesLastRecords + " It goes on, to find other problems")
-	case lostWrite && breaksProperty(res, builder.targetProperty):
+	case leaderLostWrite && breaksProperty(res, builder.targetProperty):
 		builder.addRun(s, res)
 		if table.weakAcksLoss == nil {
 			table.weakAcksLoss = newFinding(s, res, builder.targetProperty, report.Schedules)
 			f.player.logProgressMessage("the test will fail: " + describeWeakAcksLoss(res) + " It goes on, to find other problems")
 		}
 	default:
-		table.survivedWeakAcksLostWrite = table.survivedWeakAcksLostWrite || lostWrite
+		table.survivedWeakAcksLostWrite = table.survivedWeakAcksLostWrite || leaderLostWrite
 		f.finding = builder.addRunAndNoteFinding(s, res)
 	}
 }

@@ -60,16 +60,24 @@ func (test *watchedTest) check(w scenario.World, opts Options) {
 		report, err = c.runWithWorkers(t)
 		return err
 	})
+	test.finish(t, c, report)
+}
+
+// finish plays the runs that follow a pass, and publishes the verdict. Ctrl-C or the time limit may interrupt these runs, which package
+// halt reports. The test then still gets the verdict of the runs so far.
+func (test *watchedTest) finish(t *testing.T, c testCampaign, report *campaign.Report) {
+	t.Helper()
 	conclude := func(interruption *halt.Error) *campaign.Report {
 		report.Interrupted = cmp.Or(report.Interrupted, interruption)
 		report.Conclusion = c.Conclude(report)
 		return report
 	}
-	// If one of the following runs never ends, watchTest gets the report from this function.
+	// If a run never returns after the interruption, watchTest gets the report from this function.
 	restore := halt.Keep(func(interruption *halt.Error) any { return conclude(interruption) })
 	defer restore()
 	test.must(func() error {
-		if err := c.RunAfterPass(t, report); err != nil && halt.In(err) == nil {
+		err := c.RunAfterPass(t, report)
+		if wasInterrupted := halt.In(err) != nil; err != nil && !wasInterrupted {
 			return err
 		}
 		return test.acceptVerdict(conclude(halt.Cause()))
@@ -130,7 +138,7 @@ func Hop(t testing.TB, h hop.Hop, opts Options) {
 	}
 	// `live run` starts the test binary in two roles: as the program under test, and to learn what the test states.
 	if broker := os.Getenv(hop.BrokerEnv); broker != "" {
-		h.RunOnRealServers(broker)
+		h.RunOnRealServers(broker) // it ends the process
 	}
 	if path := os.Getenv(hop.DescribeEnv); path != "" {
 		h.Describe(tt, path, func() (staging.Description, error) { return DescribeOptions(opts) })

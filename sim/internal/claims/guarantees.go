@@ -29,16 +29,17 @@ func (b Behaviour) Guarantees() (all []Guarantee) {
 			all = append(all, Guarantee{claim, b.ClaimsAny(claim) || b.ClaimsAny(includedIn...), property(b.Delivery)})
 		}
 	}
-	hasIDs := b.HasSink(HasIDs) || b.Reference == nil // without a baseline, the sinks are not known
+	sinksAreUnknown := b.Reference == nil // the baseline has not been played yet
+	hasIDs := b.HasSink(HasIDs) || sinksAreUnknown
 	add(hasIDs, props.Lost, AtLeastOnce, ExactlyOnce)
 	add(hasIDs, props.Duplicate, AtMostOnce, ExactlyOnce)
 	add(b.HasOrder, props.Reordered, InOrder)
 	add(b.HasOrder, props.Stale, LatestWins)
-	if hasIDs {
-		add(b.HasSink(HasTotals), props.SameTotals, SameState, ExactlyOnce, SameTotals)
-	} else { // nothing else would notice a loss
-		add(b.HasSink(HasTotals), props.SameTotals, SameState, ExactlyOnce, AtLeastOnce)
+	claimsWithRightTotals := []Claim{ExactlyOnce, SameTotals}
+	if !hasIDs { // nothing else would notice a loss
+		claimsWithRightTotals = []Claim{ExactlyOnce, AtLeastOnce}
 	}
+	add(b.HasSink(HasTotals), props.SameTotals, SameState, claimsWithRightTotals...)
 	add(b.HasSink(HasValues), props.SameValues, SameState)
 	return slices.Concat(all, b.RequestGuarantees(), b.entityGuarantees(), b.inputKindGuarantees(), b.temporaryGuarantees(), b.programGuarantees())
 }
@@ -119,8 +120,8 @@ func (b Behaviour) programGuarantees() (all []Guarantee) {
 		return nil
 	}
 	for _, hop := range b.Pipeline.Hops {
-		// add adds a guarantee under the first of some claims that the program has. If it has none, that is measured as claims[0].
-		add := func(canJudge bool, kind props.Kind, claims ...Claim) {
+		// addForProgram adds a guarantee under the first of some claims that the program has. If it has none, that is measured as claims[0].
+		addForProgram := func(canJudge bool, kind props.Kind, claims ...Claim) {
 			if !canJudge {
 				return
 			}
@@ -134,10 +135,10 @@ func (b Behaviour) programGuarantees() (all []Guarantee) {
 		}
 		hasIDs := b.ProgramWrites(hop.Name, HasIDs)
 		hasTotals := b.ProgramWrites(hop.Name, HasTotals)
-		add(hasIDs, props.KindLost, AtLeastOnce, ExactlyOnce)
-		add(hasIDs, props.KindDuplicate, ExactlyOnce, AtMostOnce)
-		add(hasIDs && hasTotals, props.KindTotals, ExactlyOnce)
-		add(!hasIDs && hasTotals, props.KindTotals, ExactlyOnce, AtLeastOnce, AtMostOnce)
+		addForProgram(hasIDs, props.KindLost, AtLeastOnce, ExactlyOnce)
+		addForProgram(hasIDs, props.KindDuplicate, ExactlyOnce, AtMostOnce)
+		addForProgram(hasIDs && hasTotals, props.KindTotals, ExactlyOnce)
+		addForProgram(!hasIDs && hasTotals, props.KindTotals, ExactlyOnce, AtLeastOnce, AtMostOnce)
 	}
 	return all
 }

@@ -10,15 +10,18 @@ import (
 )
 
 // A test in which nothing broke is still "not tested" if it had no evidence for a claim. Each function Why... returns one kind of
-// reason for that, or "" if it does not apply.
+// reason for that, or "" if it does not apply. A campaign asks all of them. [Tally.Err] leaves out WhyUntouched, which needs a whole
+// campaign.
 
 // WhyUnjudged says why a claim was not judged: data could not be read, no run could be compared, or a question is open.
 func (t *Tally) WhyUnjudged() string {
 	if why := t.WhyBlocked(); why != "" {
 		return why
 	}
+	// The judge guesses some things, such as that a topic named "logs" has no results. Questions about these come last.
 	for _, a := range t.answersIfGuessesHold() {
-		isMildDoubt := a.Claim == AtLeastOnce && !t.Seen.Unread // it makes the answer unknown, but does not fail the test
+		// A doubt about losses makes the answer unknown. It fails the test only with Seen.Unread, as when an output could not be read.
+		isMildDoubt := a.Claim == AtLeastOnce && !t.Seen.Unread
 		if a.Claimed && a.Verdict == AnswerUnknown && !isMildDoubt {
 			return string(a.Claim) + a.More
 		}

@@ -32,6 +32,9 @@ func (h Hop) check() error {
 	if h.Outage != 0 && (h.Outage < time.Second || h.Outage > scenario.LongestOutage) {
 		return message.Wrongf("%s is %v: want 1s to 24h", message.OutageField, h.Outage)
 	}
+	if h.Rest < 0 {
+		return message.Wrongf("%s is %v: want a time above 0", message.RestField, h.Rest)
+	}
 	for _, c := range h.Claims {
 		if all := claims.All(); !slices.Contains(all, c) {
 			return message.Wrongf("%s: no claim is %q; there are %q", message.ClaimsField, c, all)

@@ -57,8 +57,26 @@ func (h Hop) checkPipeline() error {
 
 // findRestOfPipeline is [findRest] for several programs. They are judged at rest, because no one commit says that a record has
 // passed them all.
-func findRestOfPipeline(runs *discoveryRuns, f Found) (_ Found, err error) {
-	// A group gets its first offsets only for topics that the world has. So run again if a run shows further topics.
+func findRestOfPipeline(runs *discoveryRuns, f Found) (Found, error) {
+	f, err := findRestWithAllTopics(runs, f)
+	if err != nil {
+		return f, err
+	}
+	commitsAsInLastRun := func() func(*model.View) bool { return allCommitted(model.Audit(runs.last).Commits, f.Behaviour.Topic) }
+	// A real run has had only a short rest. If that has cut a program off, play one more that first waits for all commits.
+	if runs.last.RealTime() && f.Hop.Rest == 0 && stillWorking(runs.last) {
+		if f, err = findRest(runs, f, commitsAsInLastRun()); err != nil {
+			return f, err
+		}
+	}
+	f.Behaviour.Reads = privateTopics(runs.last, f.Behaviour.Topic) // the other topics are links between the programs
+	f.World.Drained = commitsAsInLastRun()
+	return f, nil
+}
+
+// findRestWithAllTopics repeats [findRest] if its run shows further topics that a program reads. A group gets its first offsets only
+// for topics that the world has.
+func findRestWithAllTopics(runs *discoveryRuns, f Found) (_ Found, err error) {
 	const mostRuns = 2
 	knownTopics := -1 // so that the first run is always played
 	for range mostRuns {
@@ -74,13 +92,6 @@ func findRestOfPipeline(runs *discoveryRuns, f Found) (_ Found, err error) {
 		}
 		knownTopics = len(reads)
 	}
-	if runs.last.RealTime() && f.Hop.Rest == 0 && stillWorking(runs.last) { // that run had only a short rest
-		if f, err = findRest(runs, f, allCommitted(model.Audit(runs.last).Commits, f.Behaviour.Topic)); err != nil {
-			return f, err
-		}
-	}
-	f.Behaviour.Reads = privateTopics(runs.last, f.Behaviour.Topic)
-	f.World.Drained = allCommitted(model.Audit(runs.last).Commits, f.Behaviour.Topic)
 	return f, nil
 }
 
@@ -139,7 +150,7 @@ func privateTopics(h *model.History, inputTopic string) []string {
 	audit := model.Audit(h)
 	return slices.DeleteFunc(otherCommittedTopics(h, inputTopic), func(topic string) bool {
 		written := slices.ContainsFunc(audit.Topic(topic), func(l model.Log) bool { return l.End > 0 })
-		mayGetOtherWriter := !written && !ownName.MatchString(topic) // another program may write it after a fault
+		mayGetOtherWriter := !written && !namesPrivateTopic.MatchString(topic) // another program may write it after a fault
 		return len(users[topic]) > 1 || mayGetOtherWriter
 	})
 }

@@ -20,11 +20,10 @@ import (
 // With Hop.Request, the program is a producer: its input is HTTP requests, such as "POST /orders", and not records of a topic.
 // This file checks the settings of such a hop and its answers, and finds its default claim. requests.go sends the requests.
 
-// checkSource returns an error for fields that do not fit the kind of input.
+// checkSource returns an error for fields that do not fit the kind of input. By now, [Hop.withImplied] has moved "retries" and the
+// faults out of With, so that has only kinds of record.
 func (h Hop) checkSource() error {
 	switch {
-	case h.Rest < 0:
-		return message.Wrongf("%s is %v: want a time above 0", message.RestField, h.Rest)
 	case h.Request == "" && slices.Contains(h.Claims, claims.AllOrNothing):
 		return message.Wrongf("%s: %q needs %s. A record of a topic must have all its rows anyway",
 			message.ClaimsField, claims.AllOrNothing, message.RequestField)
@@ -53,7 +52,8 @@ func orderedRequests(f Found) (*request.Template, error) {
 	// The mark {n} stands for the key.
 	markInSample := len(f.Hop.Input) > 0 && strings.Contains(fmt.Sprint(f.Hop.Input[0].Value, f.Hop.Input[0].Headers), "{n}")
 	for _, in := range f.World.Input(rand.New(rand.NewPCG(1, 1))) {
-		key, markInRequest := t.Key("", in.Key)
+		const anyID = ""
+		key, markInRequest := t.Key(anyID, in.Key)
 		programSeesKey := markInRequest || markInSample || bytes.Contains(fmt.Appendf(nil, "%s %s", in.Value, in.Headers), key)
 		if len(key) == 0 || !programSeesKey {
 			return nil, message.Wrongf(`%s: only requests with the same key have an order. Put the mark {n} where the key is, as in `+

@@ -26,11 +26,11 @@ func (h Hop) withSource() (_ Hop, err error) {
 		h.Topic = h.source.Topic
 		err = h.source.Bind(h.source.Topic, h.schemas())
 	}
-	return h, ofInput(err)
+	return h, asInputError(err)
 }
 
-// ofInput returns err as a mistake in Hop.Input, or nil.
-func ofInput(err error) error {
+// asInputError returns err as a mistake in Hop.Input, or nil.
+func asInputError(err error) error {
 	if err == nil {
 		return nil
 	}

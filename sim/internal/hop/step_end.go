@@ -97,7 +97,7 @@ func furtherTopics(b claims.Behaviour, h *model.History) (joins, unfed []string,
 	reads, _ := topicsAndGroups(h)
 	for _, topic := range joins {
 		if !slices.Contains(reads, topic) {
-			return joins, nil, ofInput(fmt.Errorf("topic %s gets records, but the program reads %s", topic, strings.Join(reads, " and ")))
+			return joins, nil, asInputError(fmt.Errorf("topic %s gets records, but the program reads %s", topic, strings.Join(reads, " and ")))
 		}
 	}
 	return joins, slices.DeleteFunc(reads, func(topic string) bool { return written[topic] || OwnTopic(topic) }), nil

@@ -26,9 +26,10 @@ func findInput(runs *discoveryRuns, f Found) (_ Found, err error) {
 	if err != nil {
 		return f, err
 	}
+	// Each idle run replaces firstData by what the stores hold at its end. So what the program sets up at its start, such as tables,
+	// exists from the beginning in later runs.
 	idle := h.idleWorld(f.World, firstData)
-	// What the program sets up at its start, such as tables, may exist from the beginning in later runs.
-	idle.Hop.KeepFirstData = func(kept *engine.First) { firstData = kept }
+	idle.Hop.KeepFirstData = func(atEnd *engine.First) { firstData = atEnd }
 	if err := runs.playIdle(idle); err != nil {
 		return f, err
 	}
@@ -48,16 +49,24 @@ func findInput(runs *discoveryRuns, f Found) (_ Found, err error) {
 		return f, err
 	}
 	f.World.Hop.NewGroups = runs.renewing != nil && h.Request == ""
-	if slices.Contains(h.requested, scenario.Wipe) && !runs.last.RealTime() {
-		return f, message.Wrongf("%s: a simulation has no files for the fault %q. Use `live exec --state FOLDER --with %s`",
-			message.WithField, scenario.Wipe, scenario.Wipe)
+	if err := h.checkCanWipe(runs.last); err != nil {
+		return f, err
 	}
-	if f, err = withSamples(withLaterRecords(f)); err != nil {
+	if f, err = withSamples(withWindowClosingRecords(f)); err != nil {
 		return f, err
 	}
 	f.World.First = firstData.Without(f.Behaviour.Topic).Without(h.source.Further...) // the topics of the input begin as the hop states
 	f.World.Hop.OrderedRequests, err = orderedRequests(f)
 	return f, err
+}
+
+// checkCanWipe returns an error if the user wants the program's files removed, and the run is a simulation.
+func (h Hop) checkCanWipe(run *model.History) error {
+	if !slices.Contains(h.requested, scenario.Wipe) || run.RealTime() {
+		return nil
+	}
+	return message.Wrongf("%s: a simulation has no files for the fault %q. Use `live exec --state FOLDER --with %s`",
+		message.WithField, scenario.Wipe, scenario.Wipe)
 }
 
 // idleWorld returns w for a short run without input. first is what the stores hold when it begins.
@@ -119,5 +128,5 @@ func withSamples(f Found) (Found, error) {
 	for _, topic := range f.Behaviour.Joins {
 		addTopic(&f.World, topic)
 	}
-	return f, ofInput(source.Bind(f.Behaviour.Topic, f.Hop.schemas()))
+	return f, asInputError(source.Bind(f.Behaviour.Topic, f.Hop.schemas()))
 }

@@ -18,12 +18,12 @@ import (
 // The user need not state the input topic or the consumer group. This file chooses both from what the program has done in a run,
 // or says why it cannot. It also adds topics to the world.
 
-// ownName matches names such as "app-counts-changelog", "repartition__orders" and "orders.retry-5m".
-var ownName = regexp.MustCompile(`-(changelog|repartition)$|^(changelog|repartition)__|(?i:[._-]retry([._-]?\d+\w*)?)$`)
+// namesPrivateTopic matches names such as "app-counts-changelog", "repartition__orders" and "orders.retry-5m".
+var namesPrivateTopic = regexp.MustCompile(`-(changelog|repartition)$|^(changelog|repartition)__|(?i:[._-]retry([._-]?\d+\w*)?)$`)
 
 // OwnTopic reports whether a name is a usual one for a topic that a program fills itself: for state, to repartition,
 // to retry, or for dead letters. Such a topic gets the input of a hop only if the program reads no other.
-func OwnTopic(name string) bool { return ownName.MatchString(name) || props.NamesDeadLetters(name) }
+func OwnTopic(name string) bool { return namesPrivateTopic.MatchString(name) || props.NamesDeadLetters(name) }
 
 // inputTopic returns the topic to fill, from a run without input. A stated one is trusted: the program may begin to
 // read it later.

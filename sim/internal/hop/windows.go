@@ -104,8 +104,8 @@ func laterFor(f Found) input.Later {
 	return later
 }
 
-// withLaterRecords adds the later records to the input, if the hop has them.
-func withLaterRecords(f Found) Found {
+// withWindowClosingRecords adds the later records to the input, if the hop has them.
+func withWindowClosingRecords(f Found) Found {
 	later := f.Hop.later
 	f.Hop.source.Later = later
 	f.Behaviour.LaterRecords = later

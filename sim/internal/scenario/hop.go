@@ -47,14 +47,16 @@ type HopSettings struct {
 	// TimePerRecord is the [engine.TimePerRecord] of the baseline.
 	TimePerRecord time.Duration
 	// EndWait is how long a run goes on after all input is processed, default [engine.Settle]. EndWaitAfterFaults is how long it goes
-	// on after faults have ended, if that is longer.
+	// on after faults have ended, if that is longer. With 1 s and 30 s, a run that has committed all at 20 s ends its faults at 21 s,
+	// and ends at 51 s.
 	EndWait, EndWaitAfterFaults time.Duration
 	// QuickEndWaits is set only for a slow sink. It has the waits from before its timing was measured: see [World.EndWaitsFor].
 	QuickEndWaits *EndWaits
 
 	// Judge judges the runs. It is nil for baseline runs, from which it learns.
 	Judge *claims.Judge
-	// Rules are checked at the end of each run. StartFakes is World.Outside for such a run, or nil.
+	// Rules are checked at the end of each run. StartFakes then replaces World.Outside: it starts the user's fake servers, and shows
+	// their requests to the rules. It may be nil.
 	Rules      []rule.Rule
 	StartFakes func(*collect.Collector) any
 }
@@ -99,7 +101,7 @@ func (w World) Profile() policy.ProgramProfile {
 	}
 	p := w.Hop.Judge.Profile
 	p.Delivery = w.Hop.Judge.Delivery
-	p.IdleTimeouts = w.Rest
+	p.IdleTimeouts = w.Rest // the policy's name for the same times
 	p.Health = w.Hop.Health
 	return p
 }
