@@ -22,19 +22,21 @@ import (
 
 var driverRuns = flag.Int("databases.runs", 0, "runs for each correct program with a database, 0 for its whole table")
 
-// withDrivers enters the folder of the programs. It returns where .ci/more has installed their drivers.
-func withDrivers(t *testing.T) string { return withLibraries(t, "databases") }
+// corpus is the folder of the cases, some of whose programs the tests use too.
+const corpus = "../testdata/cases/"
 
-func withLibraries(t *testing.T, part string) string {
-	installed := os.Getenv("HOPCHECK_" + strings.ToUpper(part))
-	if installed == "" {
+// needsLibraries skips a test unless .ci/more has installed the libraries of its programs.
+func needsLibraries(t testing.TB, part string) {
+	if os.Getenv("HOPCHECK_LIBRARIES") == "" {
 		t.Skipf("`.ci/more %s` runs this", part)
 	}
-	t.Chdir("testdata/" + part)
-	t.Setenv("PATH", installed+"/python/bin:"+os.Getenv("PATH"))
-	t.Setenv("PYTHONDONTWRITEBYTECODE", "1")
-	t.Setenv("NODE_PATH", installed+"/node_modules")
-	return installed
+}
+
+// compileJava puts the classes of some files on the class path.
+func compileJava(t *testing.T, files ...string) {
+	classes := t.TempDir()
+	mustRun(t, "javac", append([]string{"-proc:none", "-parameters", "-d", classes}, files...)...)
+	t.Setenv("CLASSPATH", os.Getenv("CLASSPATH")+":"+classes)
 }
 
 func mustRun(t *testing.T, program string, args ...string) {
@@ -91,51 +93,6 @@ func testSchedules(t *testing.T, cases map[string]driverCase) {
 	}
 }
 
-func TestPostgresSchedules(t *testing.T) {
-	classes := t.TempDir()
-	t.Setenv("CLASSPATH", withDrivers(t)+"/jars/*:"+classes)
-	mustRun(t, "javac", "-parameters", "-d", classes, "WithJdbc.java", "WithJpa.java")
-	schema, empty := []string{"--postgres=schema.sql"}, []string{"--postgres=empty"}
-	const crash = "crash program/0 life 1 "
-	testSchedules(t, map[string]driverCase{
-		"psycopg": {schema, "python with_psycopg.py", "early", "upsert", crash + "before call sql-commit 2", "at least once"},
-		"asyncpg": {schema, "python with_asyncpg.py", "apart", "inbox", crash + "before call sql-update 2", "same state"},
-		"node":    {empty, "node with_pg.js", "unawaited", "upsert", "delay program/0 life 1 call sql-insert 1 by 10s\n" + crash + "after request OffsetCommit 1", "at least once"},
-		"JDBC":    {schema, "java billing.WithJdbc", "early", "upsert", crash + "before call sql-commit 1", "at least once"},
-		"JPA": {append(empty, "--start-timeout=3m"), "java billing.WithJpa --retries=true", "", "--checks=true",
-			crash + "before request OffsetCommit 1", "exactly once"},
-	})
-}
-
-func TestDriversOfPostgres(t *testing.T) {
-	classes := t.TempDir()
-	t.Setenv("CLASSPATH", withDrivers(t)+"/jars/*:"+classes)
-	schema, empty := []string{"--postgres", "schema.sql"}, []string{"--postgres", "empty"}
-	t.Run("psycopg", func(t *testing.T) {
-		testVariants(t, "python with_psycopg.py", schema, []variant{
-			{"swallow", "", "at least once"}, {"early", "", "at least once"}, {"insert", once, "exactly once"},
-			{"ledger", once, "same state"}, {"balance", once, "same state"},
-			{"insert", "", ""}, {"upsert", once, ""}, {"inbox", once, ""},
-		}...)
-	})
-	t.Run("asyncpg", func(t *testing.T) {
-		testVariants(t, "python with_asyncpg.py", schema, variant{"apart", "", "same state"}, variant{"inbox", once, ""})
-	})
-	t.Run("node", func(t *testing.T) {
-		testVariants(t, "node with_pg.js", empty, variant{"unawaited", "", "at least once"}, variant{"upsert", once, ""})
-	})
-	const java = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC billing." // it starts in half the time
-	t.Run("JDBC", func(t *testing.T) {
-		mustRun(t, "javac", "-d", classes, "WithJdbc.java")
-		testVariants(t, java+"WithJdbc", schema, variant{"early", "", "at least once"}, variant{"upsert", once, ""})
-	})
-	t.Run("JPA", func(t *testing.T) {
-		mustRun(t, "javac", "-parameters", "-d", classes, "WithJpa.java")
-		testVariants(t, java+"WithJpa", empty, variant{"--retries=true", once, "exactly once"},
-			variant{"--checks=true", "", "at least once"}, variant{"--checks=true --retries=true", once, ""})
-	})
-}
-
 // listening starts a server with a flag --port, and returns its address when it listens there.
 func listening(t *testing.T, program string, args ...string) string {
 	free, err := net.Listen("tcp", "127.0.0.1:0")
@@ -158,14 +115,13 @@ func listening(t *testing.T, program string, args ...string) string {
 	return ""
 }
 
+// TestDriversOfOtherDatabases starts servers as a user would, which the test sees only through --sink.
 func TestDriversOfOtherDatabases(t *testing.T) {
-	withDrivers(t)
+	needsLibraries(t, "databases")
+	t.Setenv("PYTHONPATH", corpus+"databases")
 	test := func(t *testing.T, program string, variants ...variant) {
 		testVariants(t, program, []string{"--reset", program + " reset", "--sink", program + " print"}, variants...)
 	}
-	t.Run("SQLite", func(t *testing.T) {
-		test(t, "python with_sql.py", variant{"balance", "", "same state"}, variant{"inbox", once, ""})
-	})
 	t.Run("MariaDB", func(t *testing.T) {
 		dir, password := t.TempDir(), rand.Text()
 		options := []string{"--no-defaults", "--datadir=" + dir, "--innodb-flush-log-at-trx-commit=0"}
@@ -173,17 +129,17 @@ func TestDriversOfOtherDatabases(t *testing.T) {
 		setup := savedAs(t, "setup.sql", "create database shop;\ngrant all on shop.* to shop identified by '"+password+"';\n")
 		t.Setenv("STORE_URL", "mysql://shop:"+password+"@"+listening(t, "mariadbd", append(options, fmt.Sprint("--user=", os.Geteuid()),
 			"--bind-address=127.0.0.1", "--socket="+filepath.Join(dir, "socket"), "--init-file="+setup)...)+"/shop")
-		test(t, "python with_sql.py", variant{"balance", "", "same state"}, variant{"swallow", "", "at least once"}, variant{"inbox", once, ""})
+		test(t, "python "+corpus+"databases/sqlite/with_sql.py", variant{"balance", "", "same state"}, variant{"swallow", "", "at least once"}, variant{"inbox", once, ""})
 	})
 	t.Run("MongoDB", func(t *testing.T) {
 		t.Setenv("STORE_URL", "mongodb://"+listening(t, "mongod", "--dbpath", t.TempDir(), "--nounixsocket")+"/shop")
-		test(t, "python with_mongodb.py", variant{"apart", "", "same state"}, variant{"upsert", once, ""})
+		test(t, "python testdata/databases/with_mongodb.py", variant{"apart", "", "same state"}, variant{"upsert", once, ""})
 	})
 }
 
 // TestDriversOnStaging runs Go tests with a broker and a PostgreSQL that `live run` has not started.
 func TestDriversOnStaging(t *testing.T) {
-	withDrivers(t)
+	needsLibraries(t, "databases")
 	broker, err := sim.NewBroker()
 	if err != nil {
 		t.Fatal(err)
@@ -196,7 +152,7 @@ func TestDriversOnStaging(t *testing.T) {
 	defer staging.Stop()
 	t.Setenv("HOPCHECK_BROKERS", broker.Address())
 	t.Setenv("DATABASE_URL", staging.URL("postgres"))
-	const tests = "../../../../../sim/testdata/inbox"
+	const tests = "../../../sim/testdata/inbox"
 	leaves := func(databases, want int, args ...string) {
 		t.Helper()
 		out, stderr, status := runHere(t, append(args, "--out", t.TempDir())...)
