@@ -53,11 +53,11 @@ func TestTutorialIsACase(t *testing.T) {
 	for i := range blocks {
 		blocks[i], _, _ = strings.Cut(blocks[i], "```")
 	}
-	lines := strings.SplitAfter(blocks[0], "\n")
-	corrected := strings.Join(lines[:len(lines)-2], "") + blocks[1] // the last line is another one
-	for name, want := range map[string]string{"billing.py": blocks[0], "corrected.py": corrected} {
-		if read(Folder, "languages/kafka-python", name) != want {
-			t.Errorf("%s is not the program of the tutorial:\n%s", name, want)
-		}
+	const example = "docs/examples/python"
+	if read(example, "billing.py") != blocks[0] {
+		t.Errorf("billing.py is not the program of the tutorial:\n%s", blocks[0])
+	}
+	if !strings.HasSuffix(read(example, "fix.patch"), "\n+"+blocks[1]) {
+		t.Errorf("fix.patch does not end with the fix of the tutorial:\n%s", blocks[1])
 	}
 }
