@@ -1,4 +1,3 @@
 create table orders (id uuid primary key);
-create table outbox (seq bigserial primary key, payload text, sent timestamptz);
 create table offsets (part int primary key, next bigint);
 insert into offsets values (0, 0), (1, 0);
