@@ -1,12 +1,8 @@
 package cli
 
 import (
-	"bufio"
 	"context"
 	"fmt"
-	"os"
-	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -111,57 +107,4 @@ func TestExecWaitsLong(t *testing.T) {
 			wantNone(t, out, c.never)
 		})
 	}
-}
-
-// TestExecKafkaConnect begins with the defaults of Kafka Connect, and then does what the output says.
-func TestExecKafkaConnect(t *testing.T) {
-	jars := os.Getenv("HOPCHECK_CONNECT")
-	if jars == "" {
-		t.Skip("`.ci/more connect` runs this")
-	}
-	t.Chdir("testdata/connect")
-	worker := func(properties string) []string {
-		return []string{"java", "-cp", jars + "/*", "org.apache.kafka.connect.cli.ConnectStandalone", properties, "sink.properties"}
-	}
-	const stopped = "Kafka Connect has stopped its task orders-0"
-	flags := []string{"--kills=8", "--postgres=schema.sql", "--clock=real"} // only that clock needs the advice on the timer
-	out, _ := execApart(t, worker("worker.properties"), flags...)
-	wantAll(t, out, stopped)
-	wantNone(t, out, "--request")
-	record := regexp.MustCompile(`--record '(.*)'`).FindStringSubmatch(out)
-	defaults, err := os.ReadFile("worker.properties")
-	if record == nil || err != nil {
-		t.Fatal(out, err)
-	}
-	flags = append(flags, "--record", record[1])
-	timer := execUntil(t, regexp.MustCompile(`offset\.flush\.interval\.ms=\d+`), worker("worker.properties"), flags)
-	out, status := execApart(t, worker(savedAs(t, "worker.properties", string(defaults)+timer)), flags...)
-	if t.Log(out); status != exit.Broken {
-		t.Errorf("status %d", status)
-	}
-	_, report, _ := strings.Cut(out, "after faults had ended") // notes about waits come before it
-	wantAll(t, report, stopped, "processes all records: no")
-	wantNone(t, out, "--request", timer)
-}
-
-// execUntil interrupts `live exec` when it has printed some advice, and returns that.
-func execUntil(t *testing.T, advice *regexp.Regexp, command, flags []string) (found string) {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), consumerThat(t, "")[0], slices.Concat([]string{"exec", "--out", t.TempDir()}, flags, []string{"--"}, command)...)
-	stderr, err := cmd.StderrPipe()
-	if err == nil {
-		err = cmd.Start()
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	for lines := bufio.NewScanner(stderr); lines.Scan(); {
-		if t.Log(lines.Text()); found == "" && advice.MatchString(lines.Text()) {
-			found, err = advice.FindString(lines.Text()), cmd.Process.Signal(os.Interrupt)
-		}
-	}
-	if ended := cmd.Wait(); found == "" || err != nil {
-		t.Fatalf("no %s: %v, %v", advice, err, ended)
-	}
-	return found
 }

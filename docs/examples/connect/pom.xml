@@ -1,7 +1,7 @@
-<!-- Kafka Connect and Debezium's JDBC sink (Apache-2.0), and a logger (MIT). `.ci/more connect` copies them into its cache. -->
+<!-- Kafka Connect and Debezium's JDBC sink (Apache-2.0), and a logger (MIT). -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>org.hopcheck</groupId>
+  <groupId>example</groupId>
   <artifactId>connect</artifactId>
   <version>1</version>
   <dependencies>
