@@ -87,42 +87,23 @@ func scheduleOfVersion4(t *testing.T, fault string) string {
 	return "--schedule=" + savedAs(t, "schedule", "version 4\nworld program\nseed 1\n"+fault+"\n")
 }
 
-// TestExecLongFaults has programs whose mistake shows only after some time, and their corrections.
+// TestExecLongFaults has a program in Go that tries for a minute, and its correction. The case long-faults has other languages.
 func TestExecLongFaults(t *testing.T) {
 	needsLibraries(t, "clock")
 	t.Setenv(waitsLong, "1")
-	compileJava(t, "testdata/clock/Ship.java")
-	web := []string{"--web=SHIP_URL"}
-	for name, c := range map[string]struct {
-		flags, command []string
-		wrong, right   string
-		seconds        float64 // in its source
-	}{
-		"Node": {web, []string{"node", "testdata/clock/ship.js"}, "skips", "exits", 30},
-		"Java": {web, []string{"java", "Ship"}, "skips", "exits", 150},
-		"Go":   {nil, consumerThat(t, "")[:2], "alike minute-and-drops", "alike minute-and-exits", 60},
-		"Python": {
-			[]string{"--postgres=testdata/clock/schema.sql", "--claim=exactly-once", "--expires=table inbox"},
-			[]string{"python", "testdata/clock/payments.py"}, "wrong", "right", 300,
-		},
-	} {
-		t.Run(name+"/wrong", func(t *testing.T) {
-			l, stderr, status := runExec(t, append(c.command, c.wrong), append(c.flags, "--strict")...)
-			b := l.Bound
-			if status != exit.Broken || b == nil {
-				t.Fatalf("status %d, %+v, %s", status, l, stderr)
-			}
-			// A restart, or the pause before the last try, is part of the program's time.
-			if t.Log(b.Says); b.FailsS < 0.8*c.seconds || b.SurvivesS > 1.1*c.seconds || b.SurvivesS < 0.9*b.FailsS {
-				t.Errorf("want a bound near %.0f s", c.seconds)
-			}
-		})
-		t.Run(name+"/right", func(t *testing.T) {
-			l, stderr, status := runExec(t, append(c.command, c.right), append(c.flags, "--strict")...)
-			if t.Log(l.Runs, "runs", l.took(), l.Warnings); status != 0 || l.Bounds.OutageS != 180 || l.Bounds.DowntimeS != 600 {
-				t.Errorf("status %d, %+v, %s", status, l, stderr)
-			}
-		})
+	const seconds = 60
+	l, stderr, status := runExec(t, consumerThat(t, "alike minute-and-drops"), "--strict")
+	b := l.Bound
+	if status != exit.Broken || b == nil {
+		t.Fatalf("status %d, %+v, %s", status, l, stderr)
+	}
+	// A restart, or the pause before the last try, is part of the program's time.
+	if t.Log(b.Says); b.FailsS < 0.8*seconds || b.SurvivesS > 1.1*seconds || b.SurvivesS < 0.9*b.FailsS {
+		t.Errorf("want a bound near %d s", seconds)
+	}
+	l, stderr, status = runExec(t, consumerThat(t, "alike minute-and-exits"), "--strict")
+	if status != 0 || l.Bounds.OutageS != 180 || l.Bounds.DowntimeS != 600 {
+		t.Errorf("the correction: status %d, %+v, %s", status, l, stderr)
 	}
 }
 
