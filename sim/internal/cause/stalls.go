@@ -31,7 +31,7 @@ func stalls(c *failure) *evidence {
 		if c.Stuck() && isWorkOfAnother(c, write, own[0]) {
 			continue
 		}
-		own = own.Where(func(s *trace.Step) bool { return !elsewhere(c, write, s) })
+		own = own.Where(func(s *trace.Step) bool { return !elsewhere(c, write, s) && !isCutOff(s, end) })
 		failed := lastError(c.Run, own)
 		if failed == nil || end.At-failed.At < silence || !waitsInVain(c, write, failed, own.After(failed)) {
 			continue
@@ -44,6 +44,11 @@ func stalls(c *failure) *evidence {
 			what, failed.Proc, (end.At - failed.At).Round(time.Second))
 	}
 	return nil
+}
+
+// isCutOff reports whether the run has ended so soon after a request that its missing response means nothing.
+func isCutOff(s *trace.Step, end *model.Event) bool {
+	return s.Works() && s.Response == nil && end.At-s.At < silence
 }
 
 // isWorkOfAnother reports whether the record has gone to another process than that of a step. It has not if that is a later start of

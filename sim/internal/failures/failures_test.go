@@ -126,18 +126,37 @@ func readLabels(t *testing.T) map[string]label {
 	return labels
 }
 
-// tell repeats the recorded call of story.Tell.
-func tell(t *testing.T, name string) (broken props.Broken, told *story.Story) {
+// TestRunEndsDuringATry drops the last response of a program that tries for ever. In real time, a run can end at any moment.
+func TestRunEndsDuringATry(t *testing.T) {
+	const name = "incidents/read-only-pool"
+	h, broken, baseline := readFailure(t, name)
+	for i, e := range slices.Backward(h.Events()) {
+		if e.Kind == model.Return && e.Err == "read-only" {
+			h.Events()[i] = model.Event{Seq: e.Seq, At: e.At, Kind: model.Note, Op: "dropped"}
+			break
+		}
+	}
+	if told := story.Tell(h, broken, baseline...); readLabels(t)[name].grade(told) != trueCause {
+		t.Errorf("the story has lost its cause:\n%s", told.Text(130))
+	}
+}
+
+// readFailure returns the recorded arguments of story.Tell.
+func readFailure(t *testing.T, name string) (h *model.History, broken props.Broken, baseline []*model.History) {
 	failure := must(recorded.Read[recorded.Failure](folder + name + recorded.Ending))
 	err := json.Unmarshal(failure.Broken, &broken)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var baseline []*model.History
 	for _, text := range failure.Baseline {
 		baseline = append(baseline, must(model.Read(strings.NewReader(text))))
 	}
-	h := must(model.Read(strings.NewReader(failure.Run)))
+	return must(model.Read(strings.NewReader(failure.Run))), broken, baseline
+}
+
+// tell repeats the recorded call of story.Tell.
+func tell(t *testing.T, name string) (broken props.Broken, told *story.Story) {
+	h, broken, baseline := readFailure(t, name)
 	told = story.Tell(h, broken, baseline...)
 	if told != nil {
 		checkLines(t, told, trace.Open(h, broken, baseline...))
