@@ -114,6 +114,8 @@ func TestFit(t *testing.T) {
 		"stop P at reply Fetch 1":                                          false,
 		"error P request Heartbeat 2 REBALANCE_IN_PROGRESS":                false,
 		"input flood;crash P after request Produce 2":                      false,
+		"error P call sql-insert 2 denied":                                 true,
+		"error P call sql-insert 2 partial-1":                              false,
 		"": false,
 	} {
 		if got := fit.Has(scheduleOf(t, faults)); got != want {
