@@ -23,7 +23,9 @@ var namesPrivateTopic = regexp.MustCompile(`-(changelog|repartition)$|^(changelo
 
 // OwnTopic reports whether a name is a usual one for a topic that a program fills itself: for state, to repartition,
 // to retry, or for dead letters. Such a topic gets the input of a hop only if the program reads no other.
-func OwnTopic(name string) bool { return namesPrivateTopic.MatchString(name) || props.NamesDeadLetters(name) }
+func OwnTopic(name string) bool {
+	return namesPrivateTopic.MatchString(name) || props.NamesDeadLetters(name)
+}
 
 // inputTopic returns the topic to fill, from a run without input. A stated one is trusted: the program may begin to
 // read it later.

@@ -116,7 +116,7 @@ func TestFit(t *testing.T) {
 		"input flood;crash P after request Produce 2":                      false,
 		"error P call sql-insert 2 denied":                                 true,
 		"error P call sql-insert 2 partial-1":                              false,
-		"": false,
+		"":                                                                 false,
 	} {
 		if got := fit.Has(scheduleOf(t, faults)); got != want {
 			t.Errorf("%q: got %v", faults, got)
