@@ -114,7 +114,7 @@ type FailedCells = campaign.FailedCells
 func LoadFailedCells(dir, world string) (c FailedCells) { return campaign.LoadFailedCells(dir, world) }
 
 // InHand counts the faults that struck while a record was being processed: the process had fetched it, but not
-// committed it. Kills are among Faults.
+// committed it, or not yet written it to each sink. Kills are among Faults.
 //
 // For Hopcheck's commands.
 //

@@ -8,11 +8,11 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// This file counts the faults that struck a process while it had a record in hand: fetched, and not yet committed.
+// This file counts the faults that struck a process while it had a record in hand: fetched, and not yet committed or written.
 // With real processes, timing decides that. If all faults have struck an idle program, the campaign has tested nothing.
 
 // InHand counts the faults that struck while a record was being processed: the process had fetched it, but not
-// committed it. Kills are among Faults.
+// committed it, or not yet written it to each sink. Kills are among Faults.
 type InHand struct {
 	Faults int `json:"faults"`
 	Kills  int `json:"kills"`
@@ -45,32 +45,58 @@ func (n *InHand) add(h *model.History, d *props.Delivery) {
 	}
 }
 
-// addConsumer counts the faults that struck a process between the Fetch of a record and its commit.
+// addConsumer counts the faults that struck a process between the Fetch of a record and its commit. If the process goes on with the
+// record after the commit, as the relay of an outbox does, they count until its last sink.
 func (n *InHand) addConsumer(h *model.History, d *props.Delivery) {
 	type place struct {
 		by        model.Incarnation
 		partition int32
 	}
-	fetchedUpTo := make(map[place]int64) // the offset after the last fetched record
-	view := model.NewView()
+	fetchedUpTo := make(map[place]int64)           // the offset after the last fetched record
+	busyUntil := make(map[model.Incarnation]int64) // the event that brings its fetched records to their last sink
+	view, lastSink := model.NewView(), lastSinkOfEachID(h)
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		view.Apply(e)
 		for _, p := range e.Parts {
 			if e.Kind == model.Reply && e.Op == "Fetch" && p.Topic == d.Topic && len(p.Records) > 0 {
 				fetchedUpTo[place{e.Incarnation(), p.Partition}] = p.Records[len(p.Records)-1].Offset + 1
+				for _, r := range p.Records {
+					busyUntil[e.Incarnation()] = max(busyUntil[e.Incarnation()], lastSink[r.ID])
+				}
 			}
 		}
 		if !e.Kind.Injected() {
 			continue
 		}
+		hasRecord := e.Seq < busyUntil[e.Incarnation()]
 		for at, offset := range fetchedUpTo {
-			if at.by == e.Incarnation() && view.Committed(d.Group, d.Topic, at.partition) < offset {
-				n.count(e)
-				break
+			hasRecord = hasRecord || at.by == e.Incarnation() && view.Committed(d.Group, d.Topic, at.partition) < offset
+		}
+		if hasRecord {
+			n.count(e)
+		}
+	}
+}
+
+// lastSinkOfEachID returns, for each record, the sequence number of the first request that has it for the last of its sinks.
+func lastSinkOfEachID(h *model.History) map[string]int64 {
+	type write struct{ id, sink, topic string }
+	seen, last := make(map[write]bool), make(map[string]int64)
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		if e.Kind != model.Request && e.Kind != model.Call {
+			continue
+		}
+		for _, p := range e.Parts {
+			for _, r := range p.Records {
+				if w := (write{r.ID, e.Sink, p.Topic}); r.ID != "" && !seen[w] {
+					seen[w], last[r.ID] = true, e.Seq
+				}
 			}
 		}
 	}
+	return last
 }
 
 // addRequests is for a service whose input is requests. It counts the faults that struck while a request waited for its answer or its

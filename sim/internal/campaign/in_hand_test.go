@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 )
 
 // TestInHandAfterTransaction kills a program of a pipeline after it has ended its transaction.
@@ -42,6 +43,38 @@ func TestInHandBetweenCommits(t *testing.T) {
 		var n InHand
 		if n.addPipeline(h); n.Faults != want {
 			t.Errorf("after the commit of offset %d: %+v", committed, n)
+		}
+	}
+}
+
+// TestInHandUntilLastSink has a consumer that stores a record in an outbox and commits. Its relay publishes the record later.
+func TestInHandUntilLastSink(t *testing.T) {
+	in := func(topic string) []model.Part {
+		return []model.Part{{Topic: topic, Records: []model.Record{{ID: "a"}}}}
+	}
+	kill, publish := model.Event{Kind: model.Crash}, model.Event{Kind: model.Request, Op: "Produce", Parts: in("invoices")}
+	for name, c := range map[string]struct {
+		end   []model.Event
+		kills int
+	}{
+		"before the relay":    {[]model.Event{kill, publish}, 1},
+		"after the relay":     {[]model.Event{publish, kill}, 0},
+		"before a repetition": {[]model.Event{publish, kill, publish}, 0},
+	} {
+		offset := []model.Part{{Topic: "orders", Offset: 1}}
+		h := new(model.History)
+		for _, e := range append([]model.Event{
+			{Kind: model.Reply, Op: "Fetch", Parts: in("orders")},
+			{Kind: model.Call, Op: "sql-insert", Sink: "table outbox", Parts: in("")},
+			{Kind: model.Request, Op: "OffsetCommit", Group: "billing", Parts: offset},
+			{Kind: model.Reply, Op: "OffsetCommit", Group: "billing", Of: 3, Outcome: model.Done, Parts: offset},
+		}, c.end...) {
+			e.Proc, e.Life = "billing/0", 1
+			h.Append(e)
+		}
+		var n InHand
+		if n.add(h, &props.Delivery{Topic: "orders", Group: "billing"}); n.Kills != c.kills {
+			t.Errorf("%s: %+v", name, n)
 		}
 	}
 }
