@@ -9,30 +9,59 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // supported says whether this system has what the package needs.
 const supported = true
 
+// loadedIn is how long a process may take to load a program on a busy machine.
+const loadedIn = 2 * time.Second
+
 // processes returns the processes of the stack by the names of their servers, with those that prepare a server. It
 // finds them by the mark in their environment, so also those of an Up that was killed. It leaves out processes
 // that this user may not look at.
 func (s *Stack) processes() (map[string][]int, error) {
-	files, err := filepath.Glob("/proc/[0-9]*/environ")
+	dirs, err := filepath.Glob("/proc/[0-9]*")
 	if err != nil {
 		return nil, fmt.Errorf("listing processes: %w", err)
 	}
 	all := make(map[string][]int)
-	for _, file := range files {
-		b, _ := os.ReadFile(file) // empty if it has ended, even if it is a zombie
-		for v := range bytes.SplitSeq(b, []byte{0}) {
+	for _, dir := range dirs {
+		for v := range bytes.SplitSeq(environment(dir), []byte{0}) {
 			server, ours := strings.CutPrefix(string(v), mark+"="+s.id+"/")
-			if pid, err := strconv.Atoi(filepath.Base(filepath.Dir(file))); ours && err == nil {
+			if pid, err := strconv.Atoi(filepath.Base(dir)); ours && err == nil {
 				all[server] = append(all[server], pid)
 			}
 		}
 	}
 	return all, nil
+}
+
+// environment returns the variables of the process that has this folder in /proc. It returns none if the process has
+// ended, even if it is a zombie. Linux also shows none while a process loads a new program, so it waits for that.
+func environment(dir string) []byte {
+	for limit := time.Now().Add(loadedIn); ; time.Sleep(time.Millisecond) {
+		b, err := os.ReadFile(dir + "/environ")
+		if err != nil || len(b) > 0 || hasNoEnvironment(dir) || time.Now().After(limit) {
+			return b
+		}
+	}
+}
+
+// hasNoEnvironment reports whether a process has ended, belongs to the kernel, or was started without variables.
+func hasNoEnvironment(dir string) bool {
+	// The numbers of the fields in proc_pid_stat(5). Linux sets startCode when the variables are in place.
+	const state, size, startCode, envStart, envEnd = 3, 23, 26, 50, 51
+	b, err := os.ReadFile(dir + "/stat")
+	afterName := strings.Fields(string(b[bytes.LastIndexByte(b, ')')+1:]))
+	if err != nil || len(afterName) <= envEnd-state {
+		return true
+	}
+	field := func(number int) string { return afterName[number-state] }
+	hasMemory := field(size) != "0"
+	loaded := field(startCode) != "0"
+	return !hasMemory || loaded && field(envStart) == field(envEnd)
 }
 
 // detached gives a process its own session, so that neither the end of its parent nor a Ctrl-C on its parent's

@@ -59,11 +59,7 @@ func started(t *testing.T, s *Stack) int {
 	if err := s.launch(serverOf(t, s)); err != nil {
 		t.Fatal(err)
 	}
-	pid := running(t, s)
-	for tries := 0; tries < 500 && !alive(pid); tries++ { // during an exec, its environment is empty
-		time.Sleep(10 * time.Millisecond)
-	}
-	return pid
+	return running(t, s)
 }
 
 func serverOf(t *testing.T, s *Stack) Server {
@@ -90,8 +86,7 @@ func running(t *testing.T, s *Stack) int {
 
 // alive reports whether a process is there and has not ended.
 func alive(pid int) bool {
-	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", pid))
-	return err == nil && len(b) > 0
+	return len(environment(fmt.Sprintf("/proc/%d", pid))) > 0
 }
 
 func down(t *testing.T, s *Stack) []string {
@@ -225,6 +220,18 @@ func TestProcessThatNobodyWaitsFor(t *testing.T) {
 		t.Errorf("ending it: %v, process %d runs", err, running(t, s))
 	}
 	_ = cmd.Wait() // ended by the signal
+}
+
+// TestProcessThatLoadsAProgram is found, though its environment is empty during each exec. A start script ends with one.
+func TestProcessThatLoadsAProgram(t *testing.T) {
+	const again = `exec sh -c "$0" "$0"`
+	s := stackOf(t, Server{Name: "sleeper", Command: Command{Program: programNamed(t, "sh"), Args: []string{"-c", again, again}}})
+	pid := started(t, s)
+	for range 50 {
+		if found := running(t, s); found == 0 || found != pid {
+			t.Fatalf("found process %d, and then %d", pid, found)
+		}
+	}
 }
 
 func TestKeep(t *testing.T) {
