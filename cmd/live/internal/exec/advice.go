@@ -145,8 +145,13 @@ func (a *startupAdvisor) pipelinePortAdvice(name string) string {
 func (a *startupAdvisor) inputFormatAdvice(output []string) string {
 	errors := strings.Join(waits.Errors(output), "\n")
 	stated := a.setup.config.hasFlag("record") || a.setup.config.hasFlag("input")
-	switch failed := a.diagnostics.exitsSinceProgress > 0 || a.progress.observed.IsKafkaConnect && len(a.diagnostics.errorLogLines) > 0; {
-	case !a.progress.processes.gotInput || a.stateDirs.hasStateLeak():
+	taskHasStopped := a.progress.observed.IsKafkaConnect && len(a.diagnostics.errorLogLines) > 0
+	failed := a.diagnostics.exitsSinceProgress > 0 || taskHasStopped
+	lacksSchema := strings.Contains(errors, "schemas.enable")
+	// The log can show that a task has rejected a record before the history shows the Fetch.
+	gotInput := a.progress.processes.gotInput || taskHasStopped && lacksSchema
+	switch {
+	case !gotInput || a.stateDirs.hasStateLeak():
 		return ""
 	case wantsUUID.MatchString(strings.Join(output, "\n")) && !isUUID.MatchString(a.setup.world.Source().Example()):
 		return `Its log asks for a UUID. In a sample, {uuid} is the ID of the record in that form: --record '{"id":"{uuid}"}'`
@@ -154,7 +159,7 @@ func (a *startupAdvisor) inputFormatAdvice(output []string) string {
 		return `The record has \x as two letters. For other bytes, ` + input.AsBytes + ", and name it by --input"
 	case !failed || !aboutData.MatchString(errors):
 		return ""
-	case strings.Contains(errors, "schemas.enable"):
+	case lacksSchema:
 		return "Its JsonConverter needs a schema in each record, with the columns of your table. For example: " +
 			map[bool]string{false: "--record "}[stated] + kafkaConnectRecordExample
 	}
