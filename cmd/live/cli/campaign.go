@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/release"
 )
 
 // defaultOutage is a variable for the tests, which have no time for faults of minutes.
@@ -63,7 +64,8 @@ const notTested = string(sim.NotTested)
 
 // reportLine is what --json prints of each campaign.
 type reportLine struct {
-	Kind    string     `json:"kind"`    // exec, or campaign for `live run`
+	Kind    string     `json:"kind"` // exec, or campaign for `live run`
+	Version string     `json:"hopcheck_version"`
 	Verdict string     `json:"verdict"` // held, broken, not tested
 	Broken  []string   `json:"broken,omitempty"`
 	Witness string     `json:"witness,omitempty"`
@@ -117,7 +119,8 @@ type reportLine struct {
 func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) reportLine {
 	end := out.Conclusion
 	l := reportLine{
-		Kind: kind, Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Answers: end.Answers, Bounds: out.Bounds,
+		Kind: kind, Version: release.Number(),
+		Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Answers: end.Answers, Bounds: out.Bounds,
 		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved, Errors: end.Errors, Interrupted: out.Interrupted,
 	}
 	l.ask(end.Questions, as)

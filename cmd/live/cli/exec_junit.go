@@ -20,6 +20,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
+	"github.com/hopcheck/hopcheck/sim/support/release"
 )
 
 // reported is the end of a campaign, as [program.report] has printed it.
@@ -85,7 +86,7 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 		r.title, r.text = "live exec", cmp.Or(err, errors.New(notTested)).Error()
 	}
 	suite, why := junit.Suite{Name: r.title, Output: l.Table.String() + r.text}, junit.Because(r.text)
-	suite.Properties = l.boundProperties()
+	suite.Properties = append(l.boundProperties(), junit.Property{Name: "hopcheck_version", Value: release.Number()})
 	if l.Why != "" { // the text may begin with a warning
 		why.Message = junit.Because(l.Why).Message
 	}
@@ -124,19 +125,19 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 }
 
 // boundProperties returns the bounds of a verdict under their names in JSON, or nil if it has none.
-func (l reportLine) boundProperties() *[]junit.Property {
+func (l reportLine) boundProperties() []junit.Property {
 	of := func(name string, value any) junit.Property {
 		return junit.Property{Name: name, Value: fmt.Sprint(value)}
 	}
 	switch b := l.Bounds; {
 	case l.Verdict == held:
-		return &[]junit.Property{
+		return []junit.Property{
 			of("outage_s", b.OutageS), of("delay_s", b.DelayS), of("downtime_s", b.DowntimeS),
 			of("refusals_in_a_row", b.Refusals), of("replicas", b.Replicas), of("left_out", strings.Join(b.LeftOut, "; ")),
 			of("not_tried", b.NotTriedText()),
 		}
 	case l.Bound != nil:
-		return &[]junit.Property{of("fault", l.Bound.Fault), of("fails_s", l.Bound.FailsS), of("survives_s", l.Bound.SurvivesS)}
+		return []junit.Property{of("fault", l.Bound.Fault), of("fails_s", l.Bound.FailsS), of("survives_s", l.Bound.SurvivesS)}
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/release"
 	"github.com/hopcheck/hopcheck/sim/support/report"
 )
 
@@ -82,10 +83,11 @@ func TestExecProblems(t *testing.T) {
 		t.Fatalf("%+v", all)
 	}
 	for _, p := range all {
-		wantAll(t, textOf(t, filepath.Join(dir, "junit.xml")), "1. goes on after an error", "--schedule="+p.File)
+		wantAll(t, textOf(t, filepath.Join(dir, "junit.xml")), "1. goes on after an error", "--schedule="+p.File,
+			`name="hopcheck_version" value="`+release.Number())
 	}
 	test("--schedule", all[0].File)
-	if again := test("--workers=1", without); again.Runs != 1 || len(again.Problems) > 0 {
+	if again := test("--workers=1", without); again.Runs != 1 || len(again.Problems) > 0 || again.Version != release.Number() {
 		t.Errorf("the next test: %+v", again)
 	}
 }

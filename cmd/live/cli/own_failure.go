@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
+	"github.com/hopcheck/hopcheck/sim/support/release"
 	"github.com/hopcheck/hopcheck/sim/support/report"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
@@ -20,7 +21,10 @@ import (
 // failedLine returns the line of a campaign in which the test itself has failed. err has a [harness.Error], and its page will be
 // at path.
 func failedLine(kind string, err error, path string) reportLine {
-	return reportLine{Kind: kind, Verdict: notTested, Why: secret.Known(err.Error()), Failed: harness.In(err).Part, Report: path}
+	return reportLine{
+		Kind: kind, Version: release.Number(),
+		Verdict: notTested, Why: secret.Known(err.Error()), Failed: harness.In(err).Part, Report: path,
+	}
 }
 
 // reportOwnFailure gives all results of a campaign the same words for a failure of the test itself. It returns the error that ends

@@ -9,12 +9,11 @@ import (
 
 // Suite is the result of one command.
 type Suite struct {
-	Name    string  `xml:"name,attr"`
-	Seconds float64 `xml:"time,attr"`
-	// Properties may be nil.
-	Properties *[]Property `xml:"properties>property"`
-	Cases      []Case      `xml:"testcase"`
-	Output     string      `xml:"system-out,omitempty"`
+	Name       string     `xml:"name,attr"`
+	Seconds    float64    `xml:"time,attr"`
+	Properties []Property `xml:"properties>property"`
+	Cases      []Case     `xml:"testcase"`
+	Output     string     `xml:"system-out,omitempty"`
 }
 
 // Property is a fact about a suite.
