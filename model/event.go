@@ -1,6 +1,9 @@
 package model
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Kind is the kind of an [Event]. The first four cross the boundary of a process. At each of them the
 // process can be killed.
@@ -108,6 +111,11 @@ type Event struct {
 	Source string
 	// Lake is set in a call and in its result if they are about a table in the object store. The audit of a run sets it.
 	Lake *LakeCall
+}
+
+// Delivers reports whether e is a response to a Fetch that has records.
+func (e *Event) Delivers() bool {
+	return e.Kind == Reply && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p Part) bool { return len(p.Records) > 0 })
 }
 
 // Late reports whether a request has arrived after its process gave up on it or died: its outcome is Unknown.

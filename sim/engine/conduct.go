@@ -36,7 +36,7 @@ var chatter = []string{"ApiVersions", "FindCoordinator", "SyncGroup", "Heartbeat
 func (c *Conduct) Apply(e *model.Event) {
 	switch {
 	case e.Proc == Feeder:
-	case e.OfHTTPRequest(), e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 }):
+	case e.OfHTTPRequest(), e.Delivers():
 		c.gotInput = true
 	case e.Kind == model.Exit:
 		c.exits, c.exit = c.exits+1, cmp.Or(c.exit, e.Err)

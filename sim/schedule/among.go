@@ -34,7 +34,7 @@ func (c *counter) meet(e *model.Event) (all []Point) {
 			at.Kind = e.Kind
 			all = append(all, at)
 		}
-		if delete(c.open, e.Of); situation.Delivers(e) {
+		if delete(c.open, e.Of); e.Delivers() {
 			all = append(all, c.next(e, situation.Deliveries))
 		}
 		if c.GetsCommitted(e) {

@@ -186,7 +186,7 @@ func (t target) fill(name string, answer bool) (string, bool) {
 		at, ok := t.answer()
 		return eventAt(at), ok
 	case "cause":
-		if p.RealTime && t.cause != nil && situation.Delivers(t.cause) {
+		if p.RealTime && t.cause != nil && t.cause.Delivers() {
 			return eventAt(t.delivery()), true
 		}
 		return where(t.cause)

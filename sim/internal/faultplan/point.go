@@ -123,7 +123,7 @@ func (t target) delivery() schedule.Point {
 	at := schedule.PointOf(t.cause)
 	at.Among, at.Nth = situation.Deliveries, 0
 	for i := range t.events[:t.cause.Seq] {
-		if e := &t.events[i]; situation.Delivers(e) && e.Incarnation() == t.Incarnation() {
+		if e := &t.events[i]; e.Delivers() && e.Incarnation() == t.Incarnation() {
 			at.Nth++
 		}
 	}

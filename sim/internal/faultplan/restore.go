@@ -2,7 +2,6 @@ package faultplan
 
 import (
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/internal/situation"
 )
 
 // restoreStep returns the first Fetch by which a restarted process reads its state, as from a changelog or from its own output. That is
@@ -18,7 +17,7 @@ func (p *Plan) restoreStep(in *run, restarted model.Incarnation) *step {
 	}
 	for i := range in.events {
 		reply := &in.events[i]
-		if reply.Incarnation() != restarted || !situation.Delivers(reply) || reply.Of == 0 {
+		if reply.Incarnation() != restarted || !reply.Delivers() || reply.Of == 0 {
 			continue
 		}
 		for _, part := range reply.Parts {

@@ -36,7 +36,7 @@ func neverCommits(h *model.History) (gotRecords bool) {
 		if e.Kind == model.Exit && !engine.Succeeded(e) || strings.HasSuffix(e.Op, "OffsetCommit") {
 			return false
 		}
-		gotRecords = gotRecords || e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
+		gotRecords = gotRecords || e.Delivers()
 	}
 	return gotRecords
 }

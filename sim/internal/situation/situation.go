@@ -32,11 +32,6 @@ var Turns = []string{" (first for its record)", " (second for its record)", " (l
 // Deliveries names the responses to Fetch that have records. They have their own numbers, because time decides how many others come.
 const Deliveries = "Fetch with records"
 
-// Delivers reports whether an event is among the Deliveries.
-func Delivers(e *model.Event) bool {
-	return e.Kind == model.Reply && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
-}
-
 // Labels are all labels. The last is "", which every request has.
 var Labels = slices.Concat([]string{Retry, Shutdown, Rebalance, AfterError, Start, Restart, Takeover}, OfProgress, Turns, []string{""})
 

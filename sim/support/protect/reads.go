@@ -7,7 +7,6 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
-	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
@@ -68,7 +67,7 @@ func (l *loss) readBy(e *model.Event) bool {
 // mayBeMarker reports whether the loss has the first write for the first record, and that write can tell the program that
 // it knows the record, as an inbox does. Such a loss shows only when a record comes again.
 func (l *loss) mayBeMarker(h *model.History, writes []faultplan.Write) bool {
-	fetched := slices.IndexFunc(h.Events(), func(e model.Event) bool { return situation.Delivers(&e) })
+	fetched := slices.IndexFunc(h.Events(), func(e model.Event) bool { return e.Delivers() })
 	i := slices.IndexFunc(writes, func(w faultplan.Write) bool { return w.Seq > int64(fetched) })
 	return i >= 0 && writes[i].Row == l.row && (l.first.Op == "putif" || model.DatabaseOf(l.first.Op) != "" && !l.updates)
 }

@@ -64,8 +64,7 @@ func (p *processStates) Apply(e *model.Event, progressAt time.Duration) {
 	if e.Kind == model.Return || e.Kind == model.Request && e.Op == "Produce" {
 		p.lastCallOrWriteAt = e.At
 	}
-	fetchesRecords := e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(part model.Part) bool { return len(part.Records) > 0 })
-	if !p.gotInput && (e.OfHTTPRequest() || fetchesRecords) {
+	if !p.gotInput && (e.OfHTTPRequest() || e.Delivers()) {
 		p.gotInput, p.firstInputAt = true, e.At
 	}
 	switch {

@@ -29,7 +29,7 @@ func NewFit(h *model.History) Fit {
 		if working = working || e.OfHTTPRequest(); !e.Kind.Boundary() || e.Proc == engine.Feeder {
 			continue
 		}
-		working = working || e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
+		working = working || e.Delivers()
 		op := operation{e.Proc, e.Op}
 		if f.setup[op] = f.setup[op] || !working; e.Kind == model.Call {
 			if sinks[op] == nil {

@@ -1,7 +1,6 @@
 package supervise
 
 import (
-	"slices"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
@@ -23,14 +22,10 @@ func exactTimeAfter(e *model.Event) time.Duration {
 	case e.Kind == model.Pause: // another replica has only the last seconds of it to take over
 		f, _ := schedule.ParseFault(e.Note) // the note is from our own schedule
 		return f.Action.For + exactAfterWork
-	case e.Kind.Injected(), e.Kind == model.Start, e.Kind == model.Call, e.Op == "SyncGroup", delivers(e), writes(e):
+	case e.Kind.Injected(), e.Kind == model.Start, e.Kind == model.Call, e.Op == "SyncGroup", e.Delivers(), writes(e):
 		return exactAfterWork
 	}
 	return 0
-}
-
-func delivers(e *model.Event) bool {
-	return e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
 }
 
 func writes(e *model.Event) bool { return schedule.Decides(e.Kind, e.Op) && e.Outcome != model.NotDone }
@@ -50,7 +45,7 @@ func (c *collecting) apply(e *model.Event) {
 	case e.Proc == engine.Feeder, e.Op == "OffsetCommit":
 	case e.Kind == model.Start, writes(e):
 		c.since, c.hasRecords = e.At, false
-	case delivers(e) && !c.hasRecords:
+	case e.Delivers() && !c.hasRecords:
 		c.since, c.hasRecords = e.At, true
 	}
 }
@@ -58,7 +53,7 @@ func (c *collecting) apply(e *model.Event) {
 // onlyGoesOn reports whether an event just adds to the records that wait for a flush. Some sinks commit these at once.
 func (c *collecting) onlyGoesOn(e *model.Event) bool {
 	waitsForFlush := c.hasRecords && (c.isSlow || c.mayBeSlow && e.At-c.since > slowAfter)
-	return waitsForFlush && (e.Proc == engine.Feeder || delivers(e) || e.Op == "OffsetCommit")
+	return waitsForFlush && (e.Proc == engine.Feeder || e.Delivers() || e.Op == "OffsetCommit")
 }
 
 // rush is a time of long jumps, between two times since the run began.

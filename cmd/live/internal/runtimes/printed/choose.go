@@ -66,7 +66,7 @@ func moments(proc string, events iter.Seq[*model.Event]) (faults, others []time.
 		case e.Proc != proc:
 		case e.Kind == model.Exit:
 			others, fed = append(others, e.At), false
-		case !fed && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 }):
+		case !fed && e.Delivers():
 			others, fed = append(others, e.At), true
 		}
 	}
