@@ -79,10 +79,19 @@ func (n *InHand) addConsumer(h *model.History, d *props.Delivery) {
 	}
 }
 
-// lastSinkOfEachID returns, for each record, the sequence number of the first request that has it for the last of its sinks.
+// lastSinkOfEachID returns, for each record, the sequence number of the first request that has it for the last of its sinks. In a
+// table of the object store, that is the commit that lists its data file.
 func lastSinkOfEachID(h *model.History) map[string]int64 {
-	type write struct{ id, sink, topic string }
+	type write struct {
+		id, sink, topic string
+		commitsTable    bool
+	}
 	seen, last := make(map[write]bool), make(map[string]int64)
+	note := func(w write, seq int64) {
+		if w.id != "" && !seen[w] {
+			seen[w], last[w.id] = true, seq
+		}
+	}
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		if e.Kind != model.Request && e.Kind != model.Call {
@@ -90,9 +99,12 @@ func lastSinkOfEachID(h *model.History) map[string]int64 {
 		}
 		for _, p := range e.Parts {
 			for _, r := range p.Records {
-				if w := (write{r.ID, e.Sink, p.Topic}); r.ID != "" && !seen[w] {
-					seen[w], last[r.ID] = true, e.Seq
-				}
+				note(write{id: r.ID, sink: e.Sink, topic: p.Topic}, e.Seq)
+			}
+		}
+		if e.CommitsTable() {
+			for _, id := range e.Lake.IDs {
+				note(write{id: id, sink: e.Lake.Table, commitsTable: true}, e.Seq)
 			}
 		}
 	}

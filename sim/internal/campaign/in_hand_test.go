@@ -47,12 +47,14 @@ func TestInHandBetweenCommits(t *testing.T) {
 	}
 }
 
-// TestInHandUntilLastSink has a consumer that stores a record in an outbox and commits. Its relay publishes the record later.
+// TestInHandUntilLastSink has a consumer that stores a record in an outbox and commits. Later, its relay publishes the record, or a
+// coordinator commits it to a table.
 func TestInHandUntilLastSink(t *testing.T) {
 	in := func(topic string) []model.Part {
 		return []model.Part{{Topic: topic, Records: []model.Record{{ID: "a"}}}}
 	}
 	kill, publish := model.Event{Kind: model.Crash}, model.Event{Kind: model.Request, Op: "Produce", Parts: in("invoices")}
+	commit := model.Event{Kind: model.Call, Op: "catalog-commit", Lake: &model.LakeCall{Table: "orders", Commit: true, IDs: []string{"a"}}}
 	for name, c := range map[string]struct {
 		end   []model.Event
 		kills int
@@ -60,6 +62,8 @@ func TestInHandUntilLastSink(t *testing.T) {
 		"before the relay":    {[]model.Event{kill, publish}, 1},
 		"after the relay":     {[]model.Event{publish, kill}, 0},
 		"before a repetition": {[]model.Event{publish, kill, publish}, 0},
+		"before the table":    {[]model.Event{kill, commit}, 1},
+		"after the table":     {[]model.Event{commit, kill}, 0},
 	} {
 		offset := []model.Part{{Topic: "orders", Offset: 1}}
 		h := new(model.History)
