@@ -6,27 +6,16 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/procstat"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 )
 
 // descendant is a process below one that a test has started.
 type descendant struct {
 	pid          int
-	began        string // tells it from a later process with its ID
+	began        uint64 // tells it from a later process with its ID
 	line, parent string // command lines, with blanks between the words
 }
-
-// statOf returns the fields of proc_pid_stat(5) after the name, or nil if the process has ended.
-func statOf(pid string) []string {
-	text, _ := os.ReadFile("/proc/" + pid + "/stat")
-	fields := strings.Fields(string(text[strings.LastIndexByte(string(text), ')')+1:]))
-	if len(fields) <= statBegan || fields[statState] == "Z" {
-		return nil
-	}
-	return fields
-}
-
-const statState, statParent, statBegan = 0, 1, 19
 
 func commandLineOf(pid string) string {
 	line, _ := os.ReadFile("/proc/" + pid + "/cmdline")
@@ -36,17 +25,17 @@ func commandLineOf(pid string) string {
 // descendantsOf returns the processes below one.
 func descendantsOf(root int) (all []descendant) {
 	for _, pid := range sockets.Family(root)[1:] {
-		if stat := statOf(pid); stat != nil {
+		if stat, ok := procstat.Read(pid); ok && !stat.Zombie {
 			id, _ := strconv.Atoi(pid)
-			all = append(all, descendant{id, stat[statBegan], commandLineOf(pid), commandLineOf(stat[statParent])})
+			all = append(all, descendant{id, stat.Began, commandLineOf(pid), commandLineOf(stat.Parent)})
 		}
 	}
 	return all
 }
 
 func (d descendant) runs() bool {
-	stat := statOf(strconv.Itoa(d.pid))
-	return stat != nil && stat[statBegan] == d.began
+	stat, ok := procstat.Read(strconv.Itoa(d.pid))
+	return ok && !stat.Zombie && stat.Began == d.began
 }
 
 // kill sends SIGKILL, and reports whether the process was still there.

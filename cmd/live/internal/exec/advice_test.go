@@ -36,6 +36,21 @@ func TestRecordAdvice(t *testing.T) {
 	}
 }
 
+// The log of a worker can have the error before the history has the Fetch.
+func TestSchemaAdviceDoesNotWaitForTheFetch(t *testing.T) {
+	log := []string{`ERROR org.apache.kafka.connect.errors.DataException: JsonConverter with schemas.enable requires "schema" and "payload" fields`}
+	for _, isConnect := range []bool{true, false} {
+		advisor := startupAdvisor{
+			setup: &runSetup{config: &Config{Given: func(string) bool { return false }}}, progress: new(runProgress),
+			diagnostics: &startupDiagnostics{errorLogLines: log}, stateDirs: new(programStateDirs),
+		}
+		advisor.progress.observed.IsKafkaConnect = isConnect
+		if advice := advisor.inputFormatAdvice(log); strings.Contains(advice, "needs a schema in each record") != isConnect {
+			t.Errorf("Kafka Connect: %v, advice: %q", isConnect, advice)
+		}
+	}
+}
+
 func TestRequestAdviceIsNotForPortsOfFrameworks(t *testing.T) {
 	for _, c := range []struct {
 		observed observedBehavior

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/procstat"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/quickstart"
@@ -66,7 +67,8 @@ func (p *processSampler) sampleProcessTree(rootPID int) (memoryBytes int64) {
 		p.observed.IsKafkaConnect = p.observed.IsKafkaConnect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
 		p.observed.IsSpark = p.observed.IsSpark || strings.Contains(string(args), "org.apache.spark.deploy.SparkSubmit")
 		p.jvms.NoteProcess(pid)
-		p.cpuByPID[pid] = max(p.cpuByPID[pid], campaign.CPUOf(pid))
+		stat, _ := procstat.Read(pid)
+		p.cpuByPID[pid] = max(p.cpuByPID[pid], stat.CPU)
 		p.observed.CanDumpStacks = p.observed.CanDumpStacks || backtrace.CanAsk("/proc/"+pid+"/exe")
 	}
 	return memoryBytes

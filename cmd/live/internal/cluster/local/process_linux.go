@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/procstat"
 )
 
 // supported says whether this system has what the package needs.
@@ -28,7 +30,7 @@ func (s *Stack) processes() (map[string][]int, error) {
 	}
 	all := make(map[string][]int)
 	for _, dir := range dirs {
-		for v := range bytes.SplitSeq(environment(dir), []byte{0}) {
+		for v := range bytes.SplitSeq(environment(filepath.Base(dir)), []byte{0}) {
 			server, ours := strings.CutPrefix(string(v), mark+"="+s.id+"/")
 			if pid, err := strconv.Atoi(filepath.Base(dir)); ours && err == nil {
 				all[server] = append(all[server], pid)
@@ -38,30 +40,21 @@ func (s *Stack) processes() (map[string][]int, error) {
 	return all, nil
 }
 
-// environment returns the variables of the process that has this folder in /proc. It returns none if the process has
-// ended, even if it is a zombie. Linux also shows none while a process loads a new program, so it waits for that.
-func environment(dir string) []byte {
+// environment returns the variables of a process. It returns none if the process has ended, even if it is a zombie.
+// Linux also shows none while a process loads a new program, so it waits for that.
+func environment(pid string) []byte {
 	for limit := time.Now().Add(loadedIn); ; time.Sleep(time.Millisecond) {
-		b, err := os.ReadFile(dir + "/environ")
-		if err != nil || len(b) > 0 || hasNoEnvironment(dir) || time.Now().After(limit) {
+		b, err := os.ReadFile("/proc/" + pid + "/environ")
+		if err != nil || len(b) > 0 || hasNoEnvironment(pid) || time.Now().After(limit) {
 			return b
 		}
 	}
 }
 
 // hasNoEnvironment reports whether a process has ended, belongs to the kernel, or was started without variables.
-func hasNoEnvironment(dir string) bool {
-	// The numbers of the fields in proc_pid_stat(5). Linux sets startCode when the variables are in place.
-	const state, size, startCode, envStart, envEnd = 3, 23, 26, 50, 51
-	b, err := os.ReadFile(dir + "/stat")
-	afterName := strings.Fields(string(b[bytes.LastIndexByte(b, ')')+1:]))
-	if err != nil || len(afterName) <= envEnd-state {
-		return true
-	}
-	field := func(number int) string { return afterName[number-state] }
-	hasMemory := field(size) != "0"
-	loaded := field(startCode) != "0"
-	return !hasMemory || loaded && field(envStart) == field(envEnd)
+func hasNoEnvironment(pid string) bool {
+	stat, _ := procstat.Read(pid)
+	return !stat.Loading && stat.EnvironmentSize == 0
 }
 
 // detached gives a process its own session, so that neither the end of its parent nor a Ctrl-C on its parent's

@@ -86,7 +86,7 @@ func running(t *testing.T, s *Stack) int {
 
 // alive reports whether a process is there and has not ended.
 func alive(pid int) bool {
-	return len(environment(fmt.Sprintf("/proc/%d", pid))) > 0
+	return len(environment(fmt.Sprint(pid))) > 0
 }
 
 func down(t *testing.T, s *Stack) []string {

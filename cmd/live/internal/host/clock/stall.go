@@ -2,11 +2,10 @@ package clock
 
 import (
 	"os"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock/tracer"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/procstat"
 )
 
 // MostBusy is how much processor time a process may use between two jumps, although it has no work. A JVM compiles for some
@@ -46,19 +45,12 @@ func (s *Stall) Busy(pids func() []string) string {
 	return ""
 }
 
-// cpuTime includes the children that have ended: see proc_pid_stat(5). It is 0 if the process has ended.
+// cpuTime includes the children that have ended. It is 0 if the process has ended.
 func cpuTime(pid string) (name string, used time.Duration) {
-	const tick, first, last = 10 * time.Millisecond, 11, 14 // fields after the name
-	text, _ := os.ReadFile("/proc/" + pid + "/stat")
-	_, stat, _ := strings.Cut(string(text), "(")
-	end := strings.LastIndexByte(stat, ')')
-	if end < 0 {
+	stat, ok := procstat.Read(pid)
+	if !ok {
 		return "", 0
 	}
-	for _, field := range strings.Fields(stat[end+1:])[first : last+1] {
-		ticks, _ := strconv.Atoi(field)
-		used += time.Duration(ticks) * tick
-	}
 	words, _ := os.ReadFile("/proc/" + pid + "/cmdline")
-	return tracer.Name(string(words), stat[:end]), used
+	return tracer.Name(string(words), stat.Name), stat.CPU + stat.ChildrenCPU
 }

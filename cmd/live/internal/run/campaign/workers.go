@@ -1,7 +1,6 @@
 package campaign
 
 import (
-	"bytes"
 	"fmt"
 	"math"
 	"os"
@@ -69,19 +68,6 @@ func freeMemory() int64 {
 func MemoryOf(pid string) int64 {
 	kB, _ := numberIn("/proc/"+pid+"/status", "VmRSS:")
 	return kB << 10
-}
-
-// CPUOf returns the time of the processor that a process has used, or 0 if that is not known.
-func CPUOf(pid string) (used time.Duration) {
-	const userTime, tick = 11, 10 * time.Millisecond // the index after the name, as in proc_pid_stat(5)
-	stat, _ := os.ReadFile("/proc/" + pid + "/stat")
-	if fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:])); len(fields) > userTime+1 {
-		for _, field := range fields[userTime : userTime+2] {
-			ticks, _ := strconv.ParseInt(field, 10, 64)
-			used += time.Duration(ticks) * tick
-		}
-	}
-	return used
 }
 
 // numberIn returns the number after a label in a file.
