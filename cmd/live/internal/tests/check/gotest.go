@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,7 +21,7 @@ const allModesTests = "cmd/live/internal/tests/cases"
 // What a user reads in the log of CheckHop. A replay writes no JSON.
 var (
 	brokenLine   = regexp.MustCompile(`(?m)^\s*(?:also )?broken: ([\w-]+)/`)
-	heldLine     = regexp.MustCompile(`(?m)^\s*(Test\w+) held: `)
+	heldLine     = regexp.MustCompile(`(?m)^\s*(?:(Test\w+) held: |(\w[\w ]*?)  +held\b)`) // a replay names the test, a campaign each claim
 	causeLine    = regexp.MustCompile(`(?m)^\s*cause: ([^.]+)\.`)
 	scheduleFlag = regexp.MustCompile(`-hopcheck\.replay[= ]'?([^\s']+)`)
 	missedLine   = regexp.MustCompile(`\S.*` + notStruck + `.*`)
@@ -81,7 +82,9 @@ func readTest(p corpus.Play, s site, end ending) (corpus.Outcome, error) {
 	o.Broken = slices.Compact(o.Broken)
 	switch {
 	case end.status == 0 && passed(log, p.Command):
-		o.Held = strings.Fields(first(heldLine))
+		for _, found := range heldLine.FindAllStringSubmatch(log, -1) {
+			o.Held = append(o.Held, cmp.Or(found[1], found[2]))
+		}
 	case end.status == 1 && len(o.Broken) > 0:
 		o.Status = exit.Broken
 	case end.status == 1 && strings.Contains(log, "not tested: "):
