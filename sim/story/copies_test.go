@@ -184,6 +184,15 @@ func locksAndCommits() sim.Hop {
 
 // compacting joins its small objects at each start. replace stores the new object, and deletes the old ones.
 func compacting(replace func(j job, put, remove func())) sim.Hop {
+	return compactingAs(rand.Text, replace)
+}
+
+// joinsUnderOneName overwrites the joined object with the small ones that a kill has left.
+func joinsUnderOneName() sim.Hop {
+	return compactingAs(func() string { return "all" }, func(_ job, put, remove func()) { put(); remove() })
+}
+
+func compactingAs(name func() string, replace func(j job, put, remove func())) sim.Hop {
 	return recovering(func(j job) {
 		keys := j.list("lake/small/")
 		if len(keys) == 0 {
@@ -193,7 +202,7 @@ func compacting(replace func(j job, put, remove func())) sim.Hop {
 		for _, key := range keys {
 			joined.WriteString(j.Get(key))
 		}
-		replace(j, func() { j.Put("lake/joined/0"+rand.Text(), joined.String()) }, func() {
+		replace(j, func() { j.Put("lake/joined/0"+name(), joined.String()) }, func() {
 			for _, key := range keys {
 				j.Remove(key)
 			}

@@ -39,6 +39,7 @@ var variants = []struct {
 	{"numbers after a takeover", numbersByPartition(), "downtime # after request OffsetCommit 1 for 1m", cause.ReusesName},
 	{"numbers after a deploy", longer(numbersObjects(uncured)), "deploy # at request OffsetCommit 1", cause.ReusesName},
 	{"rewrites from memory", rewritesFromMemory(), killAfterCommits, cause.ReusesName},
+	{"joins under one name", joinsUnderOneName(), killAfterCommits + "\ncrash ## after call delete 1", cause.ReusesName},
 	{"commits before a numbered object", commitsAndNumbers(), "crash # before call put 1", cause.CommitsFirst},
 
 	{"deletes at its start", spooling(removeAndSend, true), "crash # before call delete 2\ncrash ## before request Produce 1", cause.DeletesOnlyCopy},

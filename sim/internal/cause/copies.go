@@ -90,8 +90,10 @@ func reusedName(c *failure) *erasure {
 	if e == nil || e.deletes() || missingResult(c) != nil {
 		return nil
 	}
-	hasNewRecord := e.by.Named && slices.ContainsFunc(e.by.Records, func(one *trace.Record) bool { return !e.write.Has(one) })
-	if !hasNewRecord || !e.isBySuccessor(c.Run) || e.readsFirst(c.Run) {
+	hasNewRecord := slices.ContainsFunc(e.by.Records, func(one *trace.Record) bool { return !e.write.Has(one) })
+	// To replace the records 5 to 7 by 5 and 6 is no mistake if 7 is delivered again.
+	repeatsShorterBatch := !hasNewRecord && len(c.Steps.In(trace.Delivery).After(e.write)) > 0
+	if !e.by.Named || repeatsShorterBatch || !e.isBySuccessor(c.Run) || e.readsFirst(c.Run) {
 		return nil
 	}
 	return e
