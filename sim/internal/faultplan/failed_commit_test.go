@@ -79,3 +79,29 @@ func TestFailedLastCommitNeedsLaterInput(t *testing.T) {
 		})
 	}
 }
+
+// On the real clock, an eviction makes a commit fail. A user who leaves out evictions has not accepted a failed commit.
+func TestCommitFailsAlsoWithoutEvictions(t *testing.T) {
+	for _, c := range []struct {
+		verbs []string
+		want  string
+	}{
+		{[]string{"error", "evict"}, "evict "},
+		{[]string{"error"}, "error UNKNOWN_MEMBER_ID"},
+	} {
+		calm := oneBatch()
+		calm.commit(2, "")
+		p := New(Options{Procs: []string{"program/0"}, Verbs: c.verbs, RealTime: true})
+		p.Learn(schedule.Schedule{World: "program"}, &calm.History)
+		var got []string
+		for _, trial := range p.queue {
+			if slices.ContainsFunc(trial.goals, func(g goal) bool { return g.cell() == Cell{"OffsetCommit", refused} }) {
+				f := trial.Schedule.Faults[0]
+				got = append(got, f.Verb+" "+f.Action.Code)
+			}
+		}
+		if want := []string{"error COORDINATOR_LOAD_IN_PROGRESS", c.want}; !slices.Equal(got, want) {
+			t.Errorf("with %v, the commit gets %q, want %q", c.verbs, got, want)
+		}
+	}
+}

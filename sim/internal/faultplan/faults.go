@@ -24,8 +24,18 @@ type target struct {
 }
 
 // faults returns the faults of a recipe, or nil if they are not possible here.
-func (t target) faults(r *recipe, long bool) (all []schedule.Fault) {
-	text, possible := t.plan.text(r, long), true
+func (t target) faults(r *recipe, long bool) []schedule.Fault {
+	all := t.faultsIn(t.plan.text(r, long))
+	// The quick form only saves time. Without it, the usual one must do, unless its time is shortened too.
+	if all == nil && r.quick != "" && r.lasts == 0 {
+		return t.faultsIn(r.faults)
+	}
+	return all
+}
+
+// faultsIn returns the faults of some lines with placeholders, or nil if one of them is not possible here.
+func (t target) faultsIn(text string) (all []schedule.Fault) {
+	possible := true
 	text = os.Expand(text, func(name string) string {
 		value, ok := t.fill(name, strings.Contains(text, "$answer"))
 		possible = possible && ok
