@@ -55,7 +55,7 @@ func (r *runner) checkAfterEarlierRounds(s schedule.Schedule, stuck *Run, inNewP
 // playRoundsAgain plays schedules as the rounds of one run, and returns the round with which that run ends. isLast says that it has
 // the last schedule, and follows all others.
 func (r *runner) playRoundsAgain(rounds []schedule.Schedule) (ended played, isLast bool) {
-	r.Tell("repeating a run with its earlier faults")
+	r.tellWithoutEstimate("repeating a run with its earlier faults")
 	r.Note("again, alone and after its earlier faults: " + Describe(rounds[len(rounds)-1]))
 	single := r.newPool(1, func() bool { return false })
 	single.isReplay = true

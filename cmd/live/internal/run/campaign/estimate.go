@@ -160,6 +160,13 @@ func (r *runner) timeLeft(running int) time.Duration {
 	return r.estimate.left(took, queued, max(running, 1))
 }
 
+// isOverdue reports whether no run has ended for longer than all that are left should take. A stuck program gets five minutes, which
+// an estimate of 10 s knows nothing about.
+func isOverdue(left, sinceLastRun time.Duration) bool {
+	const usualPause = 30 * time.Second
+	return left > 0 && sinceLastRun > max(left, usualPause)
+}
+
 // warnOfSlowTest says once how long the test of a slow program will take, if that is a minute or more.
 func (r *runner) warnOfSlowTest(left time.Duration) {
 	timing := r.World.Profile().Timing

@@ -1,11 +1,14 @@
 package campaign
 
 import (
+	"context"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -46,5 +49,24 @@ func TestEstimateByFirstRun(t *testing.T) {
 	}
 	if got := new(estimate).leftByFirstRun(time.Second, 5, 4); got != 0 {
 		t.Errorf("without a first run: %v left", got)
+	}
+}
+
+func TestNoEstimateWhileARunIsOverdue(t *testing.T) {
+	var phase string
+	var left time.Duration
+	r := newRunner(t.Context(), Subject{Play: func(context.Context, schedule.Schedule) (*Run, error) { return runOf(), nil }}, Options{
+		Workers: 1, For: time.Minute, Tell: func(p string) { phase = p }, Expect: func(l time.Duration) { left = l },
+	})
+	r.soFar = &sim.Report{Schedules: 24}
+	if r.announce(nil); left == 0 || phase != "testing faults, run 24" {
+		t.Errorf("just after a run: %v left, %q", left, phase)
+	}
+	if r.playAgain(schedule.Schedule{}); left != 0 {
+		t.Errorf("%v left, %q", left, phase)
+	}
+	r.lastEnd = r.lastEnd.Add(-2 * time.Minute)
+	if r.announce(nil); left != 0 || !strings.Contains(phase, "takes longer") {
+		t.Errorf("two minutes after a run: %v left, %q", left, phase)
 	}
 }

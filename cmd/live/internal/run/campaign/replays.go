@@ -43,7 +43,7 @@ func (r *runner) replaysOf(f *sim.Failure) Replays {
 
 // playAgain plays a schedule outside of the pool.
 func (r *runner) playAgain(s schedule.Schedule) (p played) {
-	r.Tell("repeating a run")
+	r.tellWithoutEstimate("repeating a run")
 	r.Note("again, alone: " + Describe(s))
 	p.run, p.err = r.Play(r.ctx, s)
 	r.countReplay(s, p)

@@ -27,6 +27,7 @@ type runner struct {
 	broken   map[*model.History]*Run
 	soFar    *sim.Report // nil before the first run
 	ended    int         // runs, also those that the report does not count
+	lastEnd  time.Time   // of a run, or else began
 	estimate estimate
 	toldTime bool // of a slow test
 	warnings []string
@@ -36,7 +37,7 @@ type runner struct {
 }
 
 func newRunner(ctx context.Context, s Subject, o Options) *runner {
-	r := &runner{Subject: s, Options: o, ctx: ctx, began: clock.Real(), broken: make(map[*model.History]*Run)}
+	r := &runner{Subject: s, Options: o, ctx: ctx, began: clock.Real(), lastEnd: clock.Real(), broken: make(map[*model.History]*Run)}
 	if r.Expect == nil {
 		r.Expect = func(time.Duration) {}
 	}
@@ -106,7 +107,7 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 			r.found(j.run)
 			r.broken[j.run.History] = j.run
 		}
-		r.ended++
+		r.ended, r.lastEnd = r.ended+1, clock.Real()
 		if r.Note(logLine(j.Schedule, j.run)); r.ended > 1 { // the first one has run before
 			r.estimate.ended(j.Schedule, j.run.History)
 		} else if r.Reference == nil {
@@ -174,7 +175,7 @@ func (r *runner) compare(f *sim.Failure) {
 	}
 	s := f.Schedule
 	s.Faults, s.Digest = nil, ""
-	r.Tell("running once without faults, to compare")
+	r.tellWithoutEstimate("running once without faults, to compare")
 	calm, err := r.Play(r.ctx, s)
 	if r.discard(played{run: calm}); err == nil { // otherwise the story stays shorter
 		f.Story = story.Tell(f.Result.History, f.Broken[0], calm.History)
@@ -201,8 +202,17 @@ func (r *runner) announce(running []schedule.Schedule) {
 	default:
 		phase, left = fmt.Sprintf("%s, run %d", phase, so.Schedules), r.timeLeft(len(running))
 	}
+	if isOverdue(left, clock.RealSince(r.lastEnd)) {
+		phase, left = phase+", waiting for a run that takes longer than the others", 0
+	}
 	r.warnOfSlowTest(left)
 	r.Expect(left)
+	r.Tell(phase)
+}
+
+// tellWithoutEstimate is for a run outside the plan, to which the last estimate does not apply.
+func (r *runner) tellWithoutEstimate(phase string) {
+	r.Expect(0)
 	r.Tell(phase)
 }
 
