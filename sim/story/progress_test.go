@@ -5,11 +5,14 @@ import (
 	"log"
 	"os"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 )
 
@@ -89,8 +92,24 @@ func takesLong(cure string) sim.Hop {
 }
 
 // haltsAtCommit ends its loop when a commit fails. Its client stays in the group.
-func haltsAtCommit(cure string) sim.Hop {
+func haltsAtCommit(cure string) sim.Hop { return haltsAfter(0, cure) }
+
+// The history of a slow program has only one heartbeat in each minute. That is no sign that it has left its group.
+func TestSlowProgramStaysInItsGroup(t *testing.T) {
+	effort.WholeOnly(t)
+	f := run(t, haltsAfter(2*time.Minute, uncured), sim.Campaign{}).Failure
+	if f == nil || f.Schedule.Period == 0 {
+		t.Fatalf("want the failure of a slow program, got %+v", f)
+	}
+	if f.Story.Cause == nil || f.Story.Cause.Name != cause.Stalls {
+		t.Errorf("want the cause %q:\n%s", cause.Stalls, f.Story.Text(118))
+	}
+}
+
+// haltsAfter is haltsAtCommit with some time for each record.
+func haltsAfter(work time.Duration, cure string) sim.Hop {
 	h := polling(func(j *testprograms.Job, records []*kgo.Record) {
+		time.Sleep(work * time.Duration(len(records)))
 		if labelAll(j, records); j.Err != nil {
 			return
 		}

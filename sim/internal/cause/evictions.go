@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
@@ -28,7 +29,7 @@ type evictionLoop struct {
 	took time.Duration // from the last delivery to its loss
 }
 
-// evictionLoopOf returns nil unless such a loop goes on until the run ends.
+// evictionLoopOf returns nil unless such a loop goes on until the run ends, or its refusal of a commit is the last step of the record.
 func evictionLoopOf(c *failure) *evictionLoop {
 	atEnd := func(s *trace.Step) bool { // the run has ended during this request
 		return s.Response == nil && c.Run.Unfinished != nil && c.Run.Unfinished.At-s.At < longWork
@@ -49,7 +50,9 @@ func evictionLoopOf(c *failure) *evictionLoop {
 		return nil
 	}
 	last := c.Run.Steps.Where(func(s *trace.Step) bool { return s.Effective() || s == ends.Last() }).Last()
-	if end := c.Run.Unfinished; end != nil && end.At-last.At > 2*took+silence { // then something else has stopped the work
+	hasStopped := c.Run.Unfinished != nil && c.Run.Unfinished.At-last.At > 2*took+silence
+	lacksOnlyCommit := allWritten(c) && slices.Contains(ends, c.Steps.Last())
+	if hasStopped && !lacksOnlyCommit { // then something else has stopped the work
 		return nil
 	}
 	return &evictionLoop{ends, took}
@@ -90,7 +93,22 @@ func missesHeartbeats(r *trace.Run, end *trace.Step, work time.Duration) bool {
 			(e.Op == "Heartbeat" || e.Op == "SyncGroup" || e.Op == "LeaveGroup")
 	})
 	wasMember := last != nil && last.Op != "LeaveGroup" && last.Err == ""
-	return !end.Leaves() && wasMember && end.At-last.At > work*3/4
+	return !end.Leaves() && wasMember && end.At-last.At > work*3/4+unrecordedHeartbeats(r, last)
+}
+
+// unrecordedHeartbeats returns for how long a process may have sent heartbeats after its last one in the history. That is 0 unless
+// their numbers have a gap, as in the simulation of a slow program.
+func unrecordedHeartbeats(r *trace.Run, last *model.Event) time.Duration {
+	recorded := 0
+	for _, e := range r.History.Events()[:last.Seq] {
+		if e.Kind != model.Request || !situation.IsHeartbeat(e.Op) || e.Incarnation() != last.Incarnation() {
+			continue
+		}
+		if recorded++; e.Nth > recorded {
+			return situation.RecordRepeatsEvery
+		}
+	}
+	return 0
 }
 
 // evicted returns the step that shows that a process has lost its membership while it worked on a delivery: a

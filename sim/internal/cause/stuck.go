@@ -72,7 +72,7 @@ func stops(c *failure) *evidence {
 		return nil
 	}
 	absence := c.Run.Unfinished.At - idle.lastAsMember.At
-	if absence < silence {
+	if absence < silence+unrecordedHeartbeats(c.Run, idle.lastAsMember) {
 		return nil
 	}
 	return shownBy(idle.steps, "The process lives, but its consumer has not been in its group for the last %v.", absence.Round(time.Second))
