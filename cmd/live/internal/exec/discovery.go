@@ -157,7 +157,7 @@ func (d *programBehaviorDiscoverer) playAtDefaultInputPace(ctx context.Context, 
 		return nil, err
 	}
 	run, progress := d.lastRun, d.lastRun.progress
-	if err := cmp.Or(run.checkUsesDatabases(), progress.replication.checkRelayReadsWAL(progress.processes.isReadyForInput)); err != nil {
+	if err := cmp.Or(run.checkUsesDatabases(), progress.replication.checkRelayReadsWAL(&progress.processes)); err != nil {
 		return nil, err
 	}
 	d.env.jvms.ArchiveClasses(jvmClassListDir(d.env, run.setup))

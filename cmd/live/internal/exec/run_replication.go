@@ -107,12 +107,16 @@ func unackedReplicationWarnings(neverConfirms bool) []string {
 
 // checkRelayReadsWAL returns an error if the program has started, but its relay has not begun to read the log. Runs without faults
 // would lack its records, so their loss would pass.
-func (r *postgresReplicationProgress) checkRelayReadsWAL(programHasStarted bool) error {
-	if r.setup.config.Relay == "" || !programHasStarted || !r.awaitsWALStreamStart() {
+func (r *postgresReplicationProgress) checkRelayReadsWAL(processes *processStates) error {
+	if r.setup.config.Relay == "" || !processes.isReadyForInput || !r.awaitsWALStreamStart() {
 		return nil
 	}
-	return fmt.Errorf("%w: the relay did not begin to read the log of PostgreSQL. If it needs more than %v, add a longer --start-timeout%s",
-		sim.ErrNotTested, r.setup.startOptions.startTimeout(), waits.Quote(r.setup.readLog(relayProc, 1)))
+	why := fmt.Sprintf("If it needs more than %v, add a longer --start-timeout", r.setup.startOptions.startTimeout())
+	if crashes := processes.crashLoop(); crashes != nil && crashes.replicaName == relayProc {
+		why = fmt.Sprintf("It has ended %d times", crashes.count)
+	}
+	return fmt.Errorf("%w: the relay did not begin to read the log of PostgreSQL. %s%s",
+		sim.ErrNotTested, why, waits.Quote(r.setup.readLog(relayProc, 1)))
 }
 
 // checkStartLSN returns an error if the program has a position from another run. Its losses would not be real.

@@ -174,6 +174,9 @@ func (r *Run) now() Wait {
 }
 
 func (r *Run) sentence(w Wait) string {
+	if w.lasted() < time.Second { // an urgent one
+		return fmt.Sprintf("%s waits for %s", r.name, w.For)
+	}
 	return fmt.Sprintf("%s has waited %.0f s for %s", r.name, w.lasted().Seconds(), w.For)
 }
 
