@@ -7,8 +7,11 @@ import (
 	randv2 "math/rand/v2"
 	"os"
 	"os/exec"
+	"runtime"
+	"runtime/debug"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -105,5 +108,39 @@ func TestChance(t *testing.T) {
 	}
 	if other := choices(2); other == first {
 		t.Errorf("two seeds: %s", other)
+	}
+}
+
+// TestGoroutineOfEarlierBubble has a goroutine that outlives its bubble, and that a real ticker wakes. The metrics of sarama have
+// one. It must not change the order of later bubbles.
+func TestGoroutineOfEarlierBubble(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	runtime.GC()
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	ticker, ticks := time.NewTicker(100*time.Microsecond), new(atomic.Int64)
+	defer ticker.Stop()
+	func() {
+		defer func() { _ = recover() }() // synctest panics because a goroutine is left
+		synctest.Test(t, func(*testing.T) {
+			go func() {
+				for range ticker.C {
+					ticks.Add(1)
+				}
+			}()
+		})
+	}()
+	orders := make(map[string]int)
+	synctest.Test(t, func(*testing.T) {
+		for enough := ticks.Load() + 200; ticks.Load() < enough; {
+			var order string
+			var both sync.WaitGroup
+			both.Go(func() { order += "a" })
+			both.Go(func() { order += "b" })
+			both.Wait()
+			orders[order]++
+		}
+	})
+	if len(orders) != 1 {
+		t.Errorf("the same goroutines have run in several orders: %v", orders)
 	}
 }

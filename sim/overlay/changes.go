@@ -172,7 +172,7 @@ var changes = []change{
 	},
 	{
 		file: "runtime/proc.go",
-		why:  "A goroutine from outside does not run before the next one of a bubble.",
+		why:  "A goroutine from outside, or from an earlier bubble, does not run before the next one of a bubble.",
 		find: `	if randomizeScheduler && next && randn(2) == 0 {
 `,
 		before: `	if next && pushesIn(pp, gp) {

@@ -52,10 +52,10 @@ func patience(pp *p) int64 {
 	return forcePreemptNS
 }
 
-// pushesIn reports whether gp, from outside, would run before a bubble's goroutine that is next.
+// pushesIn reports whether gp, from outside or from an earlier bubble, would run before a bubble's goroutine that is next.
 func pushesIn(pp *p, gp *g) bool {
 	next := pp.runnext.ptr()
-	return gp.bubble == nil && next != nil && next.bubble != nil
+	return next != nil && next.bubble != nil && gp.bubble != next.bubble
 }
 
 // forget empties every sync.Pool, as two garbage collections do. It also resets schedtick, which decides when the
