@@ -3,10 +3,10 @@ package cause
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
@@ -96,19 +96,21 @@ func missesHeartbeats(r *trace.Run, end *trace.Step, work time.Duration) bool {
 	return !end.Leaves() && wasMember && end.At-last.At > work*3/4+unrecordedHeartbeats(r, last)
 }
 
-// unrecordedHeartbeats returns for how long a process may have sent heartbeats after its last one in the history. That is 0 unless
-// their numbers have a gap, as in the simulation of a slow program.
-func unrecordedHeartbeats(r *trace.Run, last *model.Event) time.Duration {
-	recorded := 0
-	for _, e := range r.History.Events()[:last.Seq] {
-		if e.Kind != model.Request || !situation.IsHeartbeat(e.Op) || e.Incarnation() != last.Incarnation() {
+// unrecordedHeartbeats returns for how long a process may have sent heartbeats after its last one in the history. That is the longest
+// gap in their numbers so far: the simulation of a slow program records only one in each minute.
+func unrecordedHeartbeats(r *trace.Run, last *model.Event) (longest time.Duration) {
+	var before *model.Event
+	for i := range last.Seq {
+		e := &r.History.Events()[i]
+		if e.Kind != model.Request || !strings.HasSuffix(e.Op, "Heartbeat") || e.Incarnation() != last.Incarnation() {
 			continue
 		}
-		if recorded++; e.Nth > recorded {
-			return situation.RecordRepeatsEvery
+		if before != nil && e.Nth > before.Nth+1 {
+			longest = max(longest, e.At-before.At)
 		}
+		before = e
 	}
-	return 0
+	return longest
 }
 
 // evicted returns the step that shows that a process has lost its membership while it worked on a delivery: a

@@ -7,7 +7,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -18,6 +17,9 @@ import (
 
 // idleOps are the requests that a client repeats while it has nothing to do.
 var idleOps = []string{"Heartbeat", "ConsumerGroupHeartbeat", "Fetch", "PushTelemetry"}
+
+// recordRepeatsEvery is how often the history shows that a process still sends the same request.
+const recordRepeatsEvery = time.Minute
 
 // shortcutAfter lets the groups form first. Fewer goroutines wake with the shortcut, so they draw other random numbers from the
 // runtime, and a leader might assign other partitions.
@@ -103,7 +105,7 @@ func (p *repeats) omits(c *tap.Crossing, e *model.Event) bool {
 	to := destination{c.Peer, e.Op}
 	last := p.recorded[to]
 	if e.Kind == model.Request {
-		if last != nil && last.response != nil && saySame(last.request, &c.Event) && time.Since(last.at) < situation.RecordRepeatsEvery {
+		if last != nil && last.response != nil && saySame(last.request, &c.Event) && time.Since(last.at) < recordRepeatsEvery {
 			p.omitted = append(p.omitted, omittedRequest{c, *e})
 			return true
 		}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 )
@@ -220,9 +219,6 @@ func (p *Process) See(e *model.Event) {
 		p.assigned = e.Parts
 	}
 }
-
-// RecordRepeatsEvery is how often the history of a slow program shows that a process still sends the same heartbeat or empty fetch.
-const RecordRepeatsEvery = time.Minute
 
 // IsHeartbeat reports whether a request is the heartbeat of a classic group or of a KIP-848 group.
 func IsHeartbeat(op string) bool { return op == "Heartbeat" || op == "ConsumerGroupHeartbeat" }
