@@ -49,8 +49,8 @@ func (p Patience) After(h *model.History) *Rest {
 	return r
 }
 
-// Rest finds out when the output of a program has come to rest. Input, faults, restarts and new writes disturb it.
-// Polls, heartbeats and snapshots do not, because they go on for ever. It is not safe for concurrent use.
+// Rest finds out when the output of a program has come to rest. Input, faults, restarts, rebalances and new writes
+// disturb it. Polls, heartbeats and snapshots do not, because they go on for ever. It is not safe for concurrent use.
 type Rest struct {
 	Patience
 	// Pause is the longest rest that a write has ended. PauseAfterCommit counts only those in which [Rest.IsAllDone].
@@ -59,6 +59,7 @@ type Rest struct {
 	since     time.Duration
 	retries   Retries
 	backlog   backlog
+	joins     joins
 	starting  map[string]bool            // processes that have done nothing since they died or first started
 	steps     map[[3]string]int          // since the last fault, by operation, sink and ID
 	owed      map[string]bool            // IDs of the input, and whether they still have no write
@@ -77,6 +78,9 @@ const longestStart = time.Minute
 
 // Wait returns how long the present rest must last.
 func (r *Rest) Wait() time.Duration {
+	if len(r.joins.held) > 0 {
+		return LongWait
+	}
 	if len(r.starting) > 0 {
 		return max(r.Long, longestStart)
 	}
@@ -121,6 +125,9 @@ func (r *Rest) Apply(e *model.Event) {
 	}
 	if r.retries.Apply(e); e.Op == replication.Start {
 		r.streamer = e.Proc
+	}
+	if mayEndDuringRebalance := r.Long > 0 && r.Long < LongWait; mayEndDuringRebalance {
+		r.rebalance(e)
 	}
 	acts := e.Kind == model.Request || e.Kind == model.Call || e.Op == model.Listens
 	if r.starting[e.Proc] && acts && (e.Proc != r.streamer || e.Op == replication.Start) {
@@ -185,6 +192,13 @@ func eachID(e *model.Event, f func(topic, id string)) {
 				f(p.Topic, id)
 			}
 		}
+	}
+}
+
+// rebalance begins the rest again when a member has had to wait for its group.
+func (r *Rest) rebalance(e *model.Event) {
+	if r.joins.apply(e) > time.Second && r.isNew(mostRepeats, e.Op, e.Proc, "") {
+		r.disturb(e.At)
 	}
 }
 

@@ -45,3 +45,33 @@ func TestRestAfterCommit(t *testing.T) {
 		}
 	}
 }
+
+func TestRestDuringRebalance(t *testing.T) {
+	steps := map[rune]model.Event{
+		'j': {Kind: model.Request, Op: "JoinGroup", Group: "ship"},
+		'J': {Kind: model.Reply, Op: "JoinGroup", Group: "ship"},
+		'h': {Kind: model.Request, Op: "Heartbeat", Group: "ship"},
+		'x': {Kind: model.Crash},
+	}
+	const step, rest = 40 * time.Second, 5 * time.Second
+	for name, c := range map[string]struct {
+		run   string
+		until time.Duration
+	}{
+		"the coordinator holds the request": {"j", LongWait},
+		"it has answered":                   {"jJ", 2*step + rest},
+		"the request was sent again":        {"jjJ", 3*step + rest},
+		"the member has died":               {"jxh", 3*step + rest},
+		"rebalances without an end":         {"jJjJjJjJjJ", 6*step + rest},
+	} {
+		h := new(model.History)
+		for i, letter := range c.run {
+			e := steps[letter]
+			e.Proc, e.At = "program/0", time.Duration(i+1)*step
+			h.Append(e)
+		}
+		if got := (Patience{Long: rest}).Full().After(h).Until(); got != c.until {
+			t.Errorf("%s: the run can end at %v, want %v", name, got, c.until)
+		}
+	}
+}
