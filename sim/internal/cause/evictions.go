@@ -93,7 +93,7 @@ func missesHeartbeats(r *trace.Run, end *trace.Step, work time.Duration) bool {
 			(e.Op == "Heartbeat" || e.Op == "SyncGroup" || e.Op == "LeaveGroup")
 	})
 	wasMember := last != nil && last.Op != "LeaveGroup" && last.Err == ""
-	return !end.Leaves() && wasMember && end.At-last.At > work*3/4+unrecordedHeartbeats(r, last)
+	return !end.Leaves() && wasMember && end.At-last.At > max(work*3/4, unrecordedHeartbeats(r, last))
 }
 
 // unrecordedHeartbeats returns for how long a process may have sent heartbeats after its last one in the history. That is the longest
