@@ -74,7 +74,7 @@ var arrows = []struct {
 	}},
 	{"sim/internal/watchdog", []string{"sim/internal/lines", "sim/overlay", "sim/schedule"}},
 	// An explanation reads only histories.
-	{"sim/internal/trace", []string{"model", "props", "sim/engine", "sim/rows", "sim/schedule", "sim/tap"}},
+	{"sim/internal/trace", []string{"model", "props", "sim/engine", "sim/internal/situation", "sim/rows", "sim/schedule", "sim/tap"}},
 	{"sim/internal/cause", []string{"model", "props", "sim/internal/trace"}},
 	{"sim/story", []string{"model", "props", "sim/internal/cause", "sim/internal/trace"}},
 	// These steps of a campaign need only schedules and histories. Package campaign plays the runs for them.

@@ -214,7 +214,7 @@ func doneAfterOwnTimeout(c *failure) *evidence {
 		return nil
 	}
 	own := l.Run.Steps.Where(l.done.With).After(l.last[0])
-	delay := own.Before(l.done).Where(func(s *trace.Step) bool { return s.DelaysCall(l.write.Op) }).Last()
+	delay := own.Before(l.done).Where(func(s *trace.Step) bool { return s.DelaysCall(l.write) }).Last()
 	if delay == nil {
 		return nil
 	}

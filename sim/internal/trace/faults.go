@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -26,10 +27,15 @@ func (s *Step) Delays() bool {
 	return s.does(func(a schedule.Action) bool { return a.Do == schedule.Delay })
 }
 
-// DelaysCall reports whether the step is a fault that holds back a call of an operation.
-func (s *Step) DelaysCall(op string) bool {
+// DelaysCall reports whether the step is a fault that may hold back a call like the given one. The delay of "INSERT orders" does not hold
+// back an "INSERT inbox".
+func (s *Step) DelaysCall(like *Step) bool {
 	f, err := schedule.ParseFault(s.Note)
-	return err == nil && s.Delays() && f.At.Kind == model.Call && f.At.Op == op
+	if err != nil || !s.Delays() || f.At.Kind != model.Call || f.At.Op != like.Op {
+		return false
+	}
+	kind, _ := situation.Cut(f.At.Among)
+	return kind == "" || slices.ContainsFunc(situation.Names(like.Event), func(name string) bool { return situation.Fits(kind, name) })
 }
 
 // GivesErrors reports whether the step is a fault by which a server refuses requests.
