@@ -107,9 +107,21 @@ def iceberg(root: Path, seed: int) -> dict[str, Any]:
     api.refresh()
     if seed % 6 == 0:
         upsert(spark, api)
-    if seed % 5 == 0:  # a file that is in the table twice
-        api.newAppend().appendFile(api.newScan().planFiles().iterator().next().file()).commit()
+    if seed % 5 == 0:
+        append_again(spark, api)
     return want(spark.table(table))
+
+
+def append_again(spark: Any, table: Any) -> None:
+    """Puts a data file into the table a second time.
+
+    It takes one without a deletion vector, because Iceberg cannot read a file that is newer than its vector.
+    """
+    def has_vector(task: Any) -> bool:
+        return any(deletes.format().name() == "PUFFIN" for deletes in task.deletes())
+
+    task = next(task for task in tasks_of(spark, table) if not has_vector(task))
+    table.newAppend().appendFile(task.file()).commit()
 
 
 def tasks_of(spark: Any, table: Any) -> list[Any]:
