@@ -109,7 +109,7 @@ func TestDamage(t *testing.T) {
 			}
 			name := strings.TrimPrefix(key, root+"/")
 			whole := w.files[name]
-			w.files[name] = whole[:20]
+			w.files[name] = whole[:min(20, len(whole)-1)]
 			expect("cut off")
 			if role, _ := w.table.Role(key); role == DataFile || role == Manifest || role == OtherFile {
 				delete(w.files, name)
