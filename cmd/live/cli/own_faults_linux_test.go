@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -185,6 +186,10 @@ func (f *faultedTest) startMock(t *testing.T) string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _, _ = mock.Process.Kill(), mock.Wait() })
+	// Start has made the shared socket blocking. If the mock is killed before it undoes that, Close would wait for Accept forever.
+	if err := syscall.SetNonblock(int(file.Fd()), true); err != nil {
+		t.Fatal(err)
+	}
 	f.killMock = func() bool {
 		go func() {
 			for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
