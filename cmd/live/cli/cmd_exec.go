@@ -181,7 +181,6 @@ func (p *program) execCommand() *cobra.Command {
 	withSecrets(c)
 	withTimeout(c)
 	p.withResults(c, &t, &o, &several)
-	p.withSystem(c)
 	return c
 }
 

@@ -72,7 +72,8 @@ func killedOnce(t *testing.T) []string {
 // execApart runs `live exec` as a process, which has the real long wait. It returns its output and its status.
 func execApart(t *testing.T, command []string, flags ...string) (string, int) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), consumerThat(t, "")[0], slices.Concat([]string{"exec", "--out", t.TempDir()}, flags, []string{"--"}, command)...)
+	dir := t.TempDir()
+	cmd := exec.CommandContext(t.Context(), consumerThat(t, "")[0], slices.Concat([]string{"exec", "--out", dir, "--allow", filepath.Dir(dir)}, flags, []string{"--"}, command)...)
 	cmd.Env = append(os.Environ(), waitsLong+"=1")
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {

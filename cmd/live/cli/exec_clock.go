@@ -36,7 +36,7 @@ func (p *program) addClockFlagAndReexec(c *cobra.Command, s *exec.StartOptions) 
 			}
 			return err
 		}
-		if s.WhyRealClock = whyRealClock(c.Flags()); s.WhyRealClock == "" {
+		if s.WhyRealClock = whyRealClock(c.Flags(), s); s.WhyRealClock == "" {
 			// The context is without --timeout, which the other process has too.
 			status, err := clock.Run(c.Root().Context(), &osexec.Cmd{
 				Path: "/proc/self/exe", Args: append([]string{os.Args[0]}, p.args...), Env: variables, Stdin: os.Stdin, Stdout: p.out, Stderr: p.err,
@@ -75,7 +75,7 @@ func (p *program) endAsOnClock(status int, err error) error {
 }
 
 // whyRealClock returns the reason if the flags already show that the clock cannot jump, or "".
-func whyRealClock(fl *pflag.FlagSet) (why string) {
+func whyRealClock(fl *pflag.FlagSet, s *exec.StartOptions) (why string) {
 	value := func(name string) string { return fl.Lookup(name).Value.String() }
 	switch {
 	case value("clock") == realClock:
@@ -84,7 +84,7 @@ func whyRealClock(fl *pflag.FlagSet) (why string) {
 		return "--fast-clock"
 	case value("brokers") != "":
 		return "the cluster of --brokers is outside the test"
-	case fl.Changed("allow"):
+	case s.Guard.Allow.HasServer():
 		return "the servers of --allow are outside the test"
 	}
 	fl.Visit(func(f *pflag.Flag) {

@@ -74,13 +74,12 @@ func TestExecUnixSockets(t *testing.T) {
 				}
 			}
 			use := func(settings string) string { return `"$SELF" ` + shell(consumer, "settings "+settings) }
-			cmd, said := execIn(t, dir, "--isolation="+string(level), "--redis", "--reset="+use("own"), "--sink=true || sudo true",
+			cmd, said := execIn(t, dir, "--isolation="+string(level), "--redis", "--reset="+use("own"), "--allow=./redis.sock", "--allow=.",
 				"--", "sh", "-c", use("own")+" && "+use("none")+" && touch served; exit 1")
 			_ = cmd.Run() // the program reads no topic
 			for _, want := range []string{
 				redis.Protocol + " at " + dir + "/cache.sock is replaced", "the command of --reset reaches " + dir + "/redis.sock",
-				"the program reaches " + dir + "/redis.sock", "the command of --sink runs without isolation, because it has sudo",
-				"nothing listens at " + dir + "/none.sock",
+				"the program reaches " + dir + "/redis.sock", "nothing listens at " + dir + "/none.sock",
 			} {
 				if n := strings.Count(said.String(), want); n != 1 {
 					t.Errorf("%q is %d times in:\n%s", want, n, said)
@@ -100,7 +99,7 @@ func TestExecKilledDuringCommand(t *testing.T) {
 			t.Parallel()
 			dir := folderFor(t, level)
 			const reset = `daemon=$(setsid sleep 600 >/dev/null 2>&1 & echo $!); echo $$ $daemon >new; mv new pids; exec sleep 600`
-			cmd, _ := execIn(t, dir, "--isolation="+string(level), "--reset="+reset, "--", "false")
+			cmd, _ := execIn(t, dir, "--isolation="+string(level), "--reset="+reset, "--allow=.", "--", "false")
 			cmd.Stdout, cmd.Stderr = nil, t.Output()
 			if err := cmd.Start(); err != nil {
 				t.Fatal(err)

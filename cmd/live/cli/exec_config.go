@@ -46,10 +46,8 @@ func (p *program) withConfig(c *cobra.Command, t *exec.Program, o *campaign.Opti
 		if _, err := os.Stat(usualConfig); err == nil && len(args) == 0 {
 			_ = fl.Set("config", cmp.Or(*path, usualConfig))
 		} else if err == nil && !fl.Changed("config") {
-			warning, state := unusedConfig()
-			if several.warnings = []string{warning}; !fl.Changed("state") {
-				t.Protected = state
-			}
+			several.warnings = []string{fmt.Sprintf("%s is not used, because the command line names a program. To use its claims and "+
+				"settings, add --config %[1]s. To ignore it without this warning, add --config ''", usualConfig)}
 		}
 		if *path != "" {
 			if args, err = readConfig(c, *path, args, several); err != nil {

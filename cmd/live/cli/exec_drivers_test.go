@@ -93,7 +93,7 @@ func TestDriversOfOtherDatabases(t *testing.T) {
 	needsLibraries(t, "databases")
 	t.Setenv("PYTHONPATH", corpus+"databases")
 	test := func(t *testing.T, program string, variants ...variant) {
-		testVariants(t, program, []string{"--reset", program + " reset", "--sink", program + " print"}, variants...)
+		testVariants(t, program, []string{"--reset", program + " reset", "--sink", program + " print", "--allow", os.Getenv("STORE_URL")}, variants...)
 	}
 	t.Run("MariaDB", func(t *testing.T) {
 		dir, password := t.TempDir(), rand.Text()

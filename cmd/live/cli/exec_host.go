@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	osexec "os/exec"
-	"runtime"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -13,22 +12,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/container"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
-	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
-
-// system is a variable for tests.
-var system = runtime.GOOS
-
-// withSystem tells a user of macOS of the better way, before any other line.
-func (p *program) withSystem(c *cobra.Command) {
-	test := c.RunE
-	c.RunE = func(c *cobra.Command, args []string) error {
-		if system == "darwin" {
-			fmt.Fprintln(p.err, "live: macOS has no jumping clock and no isolation. For both, see:", manual.Command("docs/guides/containers.md"))
-		}
-		return test(c, args)
-	}
-}
 
 // withHost chooses writable folders for temporary files and for the results. It returns an error if a flag needs a shell and PATH
 // has no sh. It must run after hopcheck.yaml is read.

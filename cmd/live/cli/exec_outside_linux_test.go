@@ -30,7 +30,8 @@ func TestExecOutside(t *testing.T) {
 	}{
 		"without the test":     {ownNetwork, unguarded},
 		"replaced":             {everyRunner, replaced},
-		"printed":              {everyRunner, printed},
+		"of this machine":      {everyRunner, ofThisMachine},
+		"named for a sink":     {bothLevels, namedForSink},
 		"refused":              {everyRunner, refused},
 		"allowed":              {bothLevels, allowed},
 		"commands":             {bothLevels, commands},
@@ -40,7 +41,7 @@ func TestExecOutside(t *testing.T) {
 	} {
 		for _, r := range c.runners {
 			t.Run(fmt.Sprint(name, " as ", r), func(t *testing.T) {
-				effort.WholeOnly(t, "refused_as_root")
+				effort.WholeOnly(t, "refused_as_root", "of_this_machine_as_nobody", "named_for_a_sink_as_root_in_a_container")
 				t.Parallel()
 				c.test(o.newSite(t, r))
 			})
@@ -75,15 +76,30 @@ func replaced(s *site) {
 	}
 }
 
-func printed(s *site) {
-	with := s.local
+// ofThisMachine has the user's own servers on 127.0.0.1. A forwarded port of production looks the same.
+func ofThisMachine(s *site) {
+	with, kafka := s.local, s.local.Kafka
+	s.saidOnce(s.exec(exit.NotRun, settings{Kafka: kafka, Postgres: with.Postgres}), "add --postgres", "--allow "+with.Postgres)
+	s.saidOnce(s.exec(exit.NotRun, settings{Kafka: kafka, Web: with.Web}, "PAY_URL="+with.Web), "--allow "+with.Web)
+	s.reached()
 	with.TLS = s.nobody
-	r := s.exec(0, with)
+	r := s.exec(0, with, "--allow="+strings.Join([]string{with.Postgres, with.Redis, with.Web, with.Greeter}, ","))
 	s.reached(with.Postgres, with.Redis, with.Web, with.Greeter)
 	s.saidOnce(r, "reaches PostgreSQL at "+with.Postgres, "reaches Redis at "+with.Redis, "reaches HTTP at "+with.Web, "reaches "+with.Greeter)
 	if len(r.Outside) != 4 {
 		s.Errorf("outside: %q", r.Outside)
 	}
+}
+
+// namedForSink has a variable that names a database of another machine. Neither the program nor a command may reach it.
+func namedForSink(s *site) {
+	kafka, database := s.remote.Kafka, s.remote.Postgres
+	variable, command := "DB=postgres://shop@"+database+"/shop", s.program("command", settings{Postgres: database})
+	s.saidOnce(s.exec(exit.NotRun, settings{Kafka: kafka, Postgres: database}, variable, "--sink=true"), "the program connects to", "--allow "+database)
+	for _, flag := range []string{"--sink", "--reset"} {
+		s.saidOnce(s.exec(exit.NotRun, settings{Kafka: kafka}, variable, flag+"="+command), "the command of "+flag+" connects to", "--allow "+database)
+	}
+	s.reached()
 }
 
 func refused(s *site) {
@@ -102,7 +118,7 @@ func refused(s *site) {
 func allowed(s *site) {
 	with := s.remote
 	r := s.exec(0, with, "--allow="+with.Kafka+","+with.Greeter, "--allow="+with.Redis, "--redis", "--web=PAY_URL=direct", "PAY_URL="+with.Web+"/v1",
-		"--sink=true", "DB=postgres://shop:s3cret@"+with.Postgres+"/shop")
+		"--allow=postgres://shop:s3cret@"+with.Postgres+"/shop")
 	s.reached(with.Postgres, with.Redis, with.Web, with.Greeter)
 	s.saidOnce(r, with.Postgres, with.Redis, with.Web, with.Greeter)
 	if strings.Contains(r.said, "s3cret") {
@@ -116,7 +132,7 @@ func commands(s *site) {
 	reset := s.program("reset", settings{Redis: s.local.Redis, Greeter: s.remote.Greeter}) + " && env >variables"
 	sink := s.program("sink", settings{Web: "http://" + own}) + " >>asked || true"
 	s.exec(0, settings{Kafka: s.local.Kafka, Listen: own}, "--redis", "--web=PAY_URL", "--reset="+reset, "--sink="+sink,
-		"REDIS_URL=redis://"+s.remote.Redis, "KAFKA_BROKERS="+s.remote.Kafka, "PAY_URL="+s.remote.Web)
+		"--allow=.,"+s.remote.Greeter, "REDIS_URL=redis://"+s.remote.Redis, "KAFKA_BROKERS="+s.remote.Kafka, "PAY_URL="+s.remote.Web)
 	s.reached(s.remote.Greeter)
 	variables, _ := os.ReadFile(filepath.Join(s.work, "variables"))
 	for _, want := range []string{"REDIS_URL=redis://", "KAFKA_BROKERS=", "PAY_URL=http://", "AWS_ENDPOINT_URL=http://", "SCHEMA_REGISTRY_URL=http://"} {
@@ -135,7 +151,7 @@ func namesAndPorts(s *site) {
 		s.Skip("with one core, runs start one after the other")
 	}
 	with := settings{Kafka: "kafka:29092", TLS: true, Postgres: "db:5432", Redis: "cache:6379", Web: "https://pay.test", Listen: ":8080"}
-	r := s.exec(0, with, "--postgres=schema.sql", "--redis", "--web=pay.test", "--kills=4", "--workers=4", "--without=delay,down,outage,pause")
+	r := s.exec(0, with, "--postgres=schema.sql", "--redis", "--web=pay.test", "--kills=4", "--workers=4", "--allow=.", "--without=delay,down,outage,pause")
 	s.reached()
 	alive, _ := os.ReadFile(filepath.Join(s.work, "listening"))
 	turns := slices.Compact(strings.Fields(string(alive)))
@@ -152,6 +168,6 @@ func onePort(s *site) {
 // stopped has no isolation, so the program gets as far as the other Kafka.
 func stopped(s *site) {
 	for _, kafka := range []string{s.local.Kafka, s.remote.Kafka} {
-		s.saidOnce(s.exec(exit.NotRun, settings{Kafka: kafka}, "--isolation=none"), "warning: isolation: none", "connects to "+kafka, "was stopped")
+		s.saidOnce(s.exec(exit.NotRun, settings{Kafka: kafka}, "--isolation=none"), "connects to "+kafka, "was stopped")
 	}
 }

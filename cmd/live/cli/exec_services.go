@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"os"
 	"slices"
 
 	"github.com/spf13/pflag"
@@ -34,6 +33,6 @@ func (f *serviceFlags) apply(t *exec.Program) error {
 		}
 		named = append(named, s)
 	}
-	t.AddWeb(web.WithMocks(named, os.Environ()))
+	t.AddWeb(named)
 	return nil
 }

@@ -19,33 +19,6 @@ func needsNetwork(t *testing.T) {
 	}
 }
 
-// TestExecStateLeaks follows the advice for a program that finds the files of an earlier run.
-func TestExecStateLeaks(t *testing.T) {
-	effort.WholeOnly(t)
-	needsNetwork(t)
-	t.Chdir(t.TempDir())
-	for _, how := range []string{"refuses", "skips"} {
-		t.Run(how, func(t *testing.T) {
-			l, stderr, status := runExec(t, consumerThat(t, "keeps "+how+" "+how), "--kills", "1", "--records", "8")
-			if status != exit.Undecided || !strings.HasSuffix(l.Why, "add --state ./"+how) {
-				t.Fatalf("status %d, %+v, %s", status, l, stderr)
-			}
-			file := filepath.Join(how, "0")
-			before, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			l, stderr, status = runExec(t, consumerThat(t, "keeps "+how+" "+how), "--kills", "1", "--records", "8", "--state", "./"+how)
-			if status != 0 || l.Verdict != held || strings.Contains(fmt.Sprint(l.Warnings), "state on disk") {
-				t.Errorf("status %d, %+v, %s", status, l, stderr)
-			}
-			if after, _ := os.ReadFile(file); string(after) != string(before) {
-				t.Errorf("the user's file had %q, and has %q", before, after)
-			}
-		})
-	}
-}
-
 // TestExecWipe has programs that number the orders of a partition. Both survive a kill, and one needs its file for that.
 func TestExecWipe(t *testing.T) {
 	effort.WholeOnly(t)

@@ -238,8 +238,9 @@ func databaseOf(t *testing.T, file string) string {
 func TestExecDatabase(t *testing.T) {
 	effort.WholeOnly(t)
 	file := filepath.Join(t.TempDir(), "bills")
-	t.Setenv("STORE_URL", databaseOf(t, file))
-	l, stderr, status := runExec(t, consumerThat(t, "database"), "--sink", "cat "+file)
+	url := databaseOf(t, file)
+	t.Setenv("STORE_URL", url)
+	l, stderr, status := runExec(t, consumerThat(t, "database"), "--sink", "cat "+file, "--allow", url)
 	if status != exit.Broken || !strings.Contains(l.Fault, "message to a database") {
 		t.Errorf("status %d, %+v, %s", status, l, stderr)
 	}
@@ -255,11 +256,11 @@ func consumerThat(t *testing.T, how string) []string {
 	return []string{binary, consumer, how}
 }
 
-// runExec runs `live exec` with a program.
+// runExec runs `live exec` with a program. What that writes to the temporary folders of t is real, so t can read it.
 func runExec(t *testing.T, command []string, flags ...string) (l execLine, stderr string, status int) {
 	t.Helper()
 	dir := t.TempDir()
-	args := append([]string{"exec", "--json", "--out", dir}, flags...)
+	args := append([]string{"exec", "--json", "--out", dir, "--allow", filepath.Dir(dir)}, flags...)
 	out, stderr, status := runHere(t, append(append(args, "--"), command...)...)
 	if out != "" {
 		if err := json.Unmarshal([]byte(out), &l); err != nil {

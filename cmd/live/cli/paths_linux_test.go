@@ -30,7 +30,6 @@ func TestExecStateProtects(t *testing.T) {
 		{flags: []string{"--dir=service", "--state=link"}, said: "this path can begin at"},
 		{file: "state: ../link/../my files\ndir: service\ncommand: " + overwrite},
 		{file: "state: $DATA\nprograms:\n  a: &a\n    dir: service\n    env: [DATA=../link]\n    command: " + overwrite + "\n  b: *a"},
-		{file: "state: $DATA\nenv: [DATA=../link]\ndir: service\ncommand: other", flags: []string{}, said: "hopcheck.yaml is not used"},
 	}
 	for i, c := range all {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
@@ -51,17 +50,14 @@ func TestExecStateProtects(t *testing.T) {
 	}
 }
 
-// TestExecStateStaysEmpty also has a file of options that is turned off on purpose.
-func TestExecStateStaysEmpty(t *testing.T) {
+// TestExecWipeOfAnEmptyFolder also has a file of options that is turned off on purpose.
+func TestExecWipeOfAnEmptyFolder(t *testing.T) {
 	effort.WholeOnly(t)
 	needsNetwork(t)
 	t.Chdir(t.TempDir())
 	writeOptions(t, usualConfig, "command: other")
-	l, stderr, status := runExec(t, consumerThat(t, "keeps restores used"), "--kills=1", "--records=8", "--state=used", "--state=unused", "--config=")
-	for _, said := range []string{stderr, fmt.Sprint(l.Warnings)} {
-		if status != 0 || !strings.Contains(said, "--state unused: the first run has left nothing") || strings.Contains(said, "--state used") ||
-			strings.Contains(said, usualConfig) {
-			t.Errorf("status %d, %s", status, said)
-		}
+	l, stderr, status := runExec(t, consumerThat(t, "keeps restores used"), "--kills=1", "--records=8", "--state=unused", "--with=wipe", "--config=")
+	if status != exit.Undecided || !strings.Contains(l.Why, "unused, but the program keeps nothing there") || strings.Contains(stderr, usualConfig) {
+		t.Errorf("status %d, %s, %s", status, l.Why, stderr)
 	}
 }

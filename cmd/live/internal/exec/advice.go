@@ -21,7 +21,6 @@ type startupAdvisor struct {
 	setup       *runSetup
 	progress    *runProgress
 	diagnostics *startupDiagnostics
-	stateDirs   *programStateDirs
 }
 
 // readProgramOutput returns the lines that the program printed before its first restart.
@@ -75,6 +74,8 @@ func (a *startupAdvisor) describeRun(output []string, fallbackAdvice string) str
 	return text
 }
 
+const privilegesAdvice = "With isolation, a process cannot get more rights, as by sudo or as a snap. If it needs them, add --isolation none"
+
 func (a *startupAdvisor) bestAdvice(output []string, unreached []netpolicy.Server) string {
 	ports := a.setup.startOptions.Ports
 	if !a.setup.startOptions.isIsolated() && slices.ContainsFunc(output, func(line string) bool {
@@ -86,7 +87,11 @@ func (a *startupAdvisor) bestAdvice(output []string, unreached []netpolicy.Serve
 		return advice
 	}
 	if a.setup.startOptions.isIsolated() && slices.ContainsFunc(output, needsPrivileges.MatchString) {
-		return "With isolation, a program cannot get more rights, as by sudo or as a snap. If it needs them, add --isolation none"
+		return privilegesAdvice
+	}
+	if a.setup.startOptions.Isolation == sandbox.OwnNetwork && slices.ContainsFunc(output, failsInLayer.MatchString) {
+		return "Each run has a private layer over your files. It cannot move a file from one such folder to another, move an older " +
+			"folder, or change a file of another user or group. Give the program its folder by --state, or the real one by --allow"
 	}
 	for _, s := range unreached {
 		advice := unreachedServerAdvice(a.setup.startOptions, s, a.diagnostics.testProvidesServer(s))
@@ -151,7 +156,7 @@ func (a *startupAdvisor) inputFormatAdvice(output []string) string {
 	// The log can show that a task has rejected a record before the history shows the Fetch.
 	gotInput := a.progress.processes.gotInput || taskHasStopped && lacksSchema
 	switch {
-	case !gotInput || a.stateDirs.hasStateLeak():
+	case !gotInput:
 		return ""
 	case wantsUUID.MatchString(strings.Join(output, "\n")) && !isUUID.MatchString(a.setup.world.Source().Example()):
 		return `Its log asks for a UUID. In a sample, {uuid} is the ID of the record in that form: --record '{"id":"{uuid}"}'`
@@ -187,7 +192,7 @@ func noWritesAdvice(c *Config, probed time.Duration) string {
 
 // unreachedServerAdvice says how a program can get a server that it has not reached, or "".
 func unreachedServerAdvice(s *StartOptions, server netpolicy.Server, provided bool) string {
-	const ownDatabase = "start one for tests, put its URL into a variable of the program, and add a --sink that prints the results"
+	const ownDatabase = "start one for tests, name it in --allow, and add a --sink that prints the results"
 	var text []string
 	flag := server.Flag(!s.isIsolated() && server.Local())
 	localPortLeadsToTest := server.Local() && (s.isIsolated() || flag == "")
@@ -198,7 +203,7 @@ func unreachedServerAdvice(s *StartOptions, server netpolicy.Server, provided bo
 		return ""
 	case flag != "" && (!provided || server.Local()):
 		text = append(text, "add "+flag)
-	case !provided && !s.Guard.OwnDatabase:
+	case !provided && !s.Guard.Allow.Cover(server.Address):
 		text = append(text, ownDatabase)
 	}
 	if !server.Local() && !s.isIsolated() {

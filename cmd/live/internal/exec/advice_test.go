@@ -21,7 +21,7 @@ func TestRecordAdvice(t *testing.T) {
 		config := Config{Given: func(flag string) bool { return strings.Contains(c.given, flag) }}
 		advisor := startupAdvisor{
 			setup: &runSetup{config: &config}, progress: &runProgress{processes: processStates{gotInput: c.delivered}},
-			diagnostics: &startupDiagnostics{exitsSinceProgress: minExitsForCrashLoop}, stateDirs: new(programStateDirs),
+			diagnostics: &startupDiagnostics{exitsSinceProgress: minExitsForCrashLoop},
 		}
 		advice := advisor.inputFormatAdvice([]string{c.log})
 		var flags []string
@@ -42,7 +42,7 @@ func TestSchemaAdviceDoesNotWaitForTheFetch(t *testing.T) {
 	for _, isConnect := range []bool{true, false} {
 		advisor := startupAdvisor{
 			setup: &runSetup{config: &Config{Given: func(string) bool { return false }}}, progress: new(runProgress),
-			diagnostics: &startupDiagnostics{errorLogLines: log}, stateDirs: new(programStateDirs),
+			diagnostics: &startupDiagnostics{errorLogLines: log},
 		}
 		advisor.progress.observed.IsKafkaConnect = isConnect
 		if advice := advisor.inputFormatAdvice(log); strings.Contains(advice, "needs a schema in each record") != isConnect {

@@ -31,7 +31,6 @@ type faultCampaign struct {
 
 	firstBaselineRun          *runResult // without faults, at the usual pace
 	historyOfNewConsumerGroup *model.History
-	stateLeakWarning          string
 }
 
 func newFaultCampaign(env *testEnv, from discoveryResult) *faultCampaign {
@@ -41,7 +40,6 @@ func newFaultCampaign(env *testEnv, from discoveryResult) *faultCampaign {
 	return &faultCampaign{
 		env: env, discovered: known, dispatcher: p, sourceLineFinder: &sourceLineFinder{env: env, discovered: known, play: p.play},
 		firstBaselineRun: from.lastRun.runResult, historyOfNewConsumerGroup: from.historyOfNewConsumerGroup,
-		stateLeakWarning: env.stateDirs.stateLeakWarning(from.failedOnLeakedState),
 	}
 }
 
@@ -50,9 +48,6 @@ func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campa
 	state := &c.env.crossRun
 	c.env.waitStatus.Until(ctx)
 	o.Jumps = clock.Jumps()
-	if c.stateLeakWarning != "" { // at once, because it may keep runs from ending
-		c.env.console.warn("warning: " + c.stateLeakWarning)
-	}
 	state.confirmedFindings.SetKeepGoing(o.KeepGoing)
 	err = c.rerunWithEdgeCaseRecords(ctx)
 	if err == nil {
@@ -182,9 +177,7 @@ func (c *faultCampaign) chooseConcurrency(o campaign.Options) int {
 		needs.Memory += known.ServerMemory
 	}
 	n, why := campaign.WorkersFor(needs, c.env.config.Brokers != nil)
-	switch sharedFile := c.env.fileSharedWithProbes(c.firstBaselineRun.Program.Created); {
-	case sharedFile != "":
-		n, why = 1, "the command of --health may read "+sharedFile+", which all runs write. --state gives each run its own folder"
+	switch sharedFile := c.firstBaselineRun.Program.Files.Shared(); {
 	case c.env.config.Alone:
 		n, why = 1, "--reset would change the sink under another run"
 	case c.env.runsSharePorts(known.RequestPort):
@@ -192,6 +185,8 @@ func (c *faultCampaign) chooseConcurrency(o campaign.Options) int {
 			manual.Command("docs/explanations/reach.md")
 	case o.Workers > 0:
 		return o.Workers
+	case sharedFile != "":
+		n, why = 1, "they would share files such as "+sharedFile+". --state or $HOPCHECK_DIR keeps them apart"
 	}
 	if why != "" && o.Replay == nil && len(c.firstBaselineRun.Broken) == 0 {
 		c.env.console.log(screen.Plural(n, "run") + " at a time, because " + why)
@@ -269,10 +264,6 @@ func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
 	)...)
 	if state.sinkHasStaleRows.Load() {
 		out.Warn(staleRowsWarning)
-	}
-	out.Warn(c.env.stateDirs.unusedFolderWarnings...)
-	if c.stateLeakWarning != "" {
-		out.Warn(c.stateLeakWarning)
 	}
 }
 

@@ -18,12 +18,12 @@ import (
 )
 
 // requireIsolationForClockJumps sees that no run waits for a server outside, if the test is on a clock that jumps. That jumps only during runs.
-func requireIsolationForClockJumps(config *Config, s *StartOptions, whyNoIsolation string) error {
+func requireIsolationForClockJumps(config *Config, s *StartOptions) error {
 	if !clock.Jumps() {
 		return nil
 	}
 	if !s.isIsolated() {
-		why := "without isolation" + whyNoIsolation + ", the test cannot see whether the program waits for a server outside"
+		const why = "without isolation, the test cannot see whether the program waits for a server outside"
 		clock.Leave(why)
 		return clock.Unavailable(why)
 	}

@@ -33,8 +33,6 @@ type Config struct {
 	Servers []servers.Server // beside Kafka and S3
 	// Prepared returns what the runs of the databases among them begin with, for a worker.
 	Prepared func() []json.RawMessage
-	// Protected are absolute paths that are treated as State where that is possible. They are from a file of options that is not used.
-	Protected []string
 	// NewGroup leaves the group without committed offsets. NoFlood says that the user has chosen Hop.Records.
 	NewGroup, NoFlood bool
 	// Relay is a shell command for Hop.Relay. Port gets the requests; "": a free one for each life.

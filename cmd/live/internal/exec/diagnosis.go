@@ -32,7 +32,7 @@ func (d StartupDiagnosis) HasUnservedRequest() bool {
 
 // Output returns all that the first process of the failed run has printed, without credentials. Call it before the other methods.
 func (d StartupDiagnosis) Output() string {
-	if d.discovery.lastRun == nil || d.discovery.failedOnLeakedState {
+	if d.discovery.lastRun == nil {
 		return ""
 	}
 	lines := strings.Split(secret.Log(strings.Join(d.discovery.lastRun.output, "\n")), "\n")
@@ -61,13 +61,8 @@ func (d StartupDiagnosis) Explain(err error) string {
 	if d.env.crossRun.sinkHasStaleRows.Load() {
 		text += "\n" + staleRowsWarning
 	}
-	if !d.discovery.failedOnLeakedState { // then the first run has nothing to do with it
-		text += run.advisor.describeRun(run.output, run.advisor.httpInputAdvice())
-		run.output = run.advisor.errorLinesOrAllOutput(run.output) // so DiagnoseMissingSettings rests on the same lines
-	}
-	if leak := d.env.stateDirs.stateLeakWarning(d.discovery.failedOnLeakedState); leak != "" {
-		text += "\n" + leak
-	}
+	text += run.advisor.describeRun(run.output, run.advisor.httpInputAdvice())
+	run.output = run.advisor.errorLinesOrAllOutput(run.output) // so DiagnoseMissingSettings rests on the same lines
 	return text + guessLines(d.env.config.Guesses)
 }
 
@@ -115,7 +110,7 @@ func (d StartupDiagnosis) DiagnoseMissingSettings(ctx context.Context, err error
 }
 
 func (d StartupDiagnosis) settingsMissingInLastStart(err error) []missing.Line {
-	if d.discovery.lastRun == nil || err == nil || d.discovery.failedOnLeakedState {
+	if d.discovery.lastRun == nil || err == nil {
 		return nil
 	}
 	return d.discovery.lastRun.missingSettings(err)
@@ -132,7 +127,7 @@ func (d StartupDiagnosis) quoteLastOutput() string {
 // reaches nothing outside the test: a made-up name must meet no real server.
 func (d StartupDiagnosis) setPlaceholderSettings(lines []missing.Line) (some bool) {
 	guard := &d.env.startOptions.Guard
-	mayReachOutside := len(guard.Allow) > 0 || guard.OwnDatabase || len(guard.Outside()) > 0
+	mayReachOutside := guard.Allow.HasServer() || len(guard.Outside()) > 0
 	if d.env.startOptions.Isolation != sandbox.OwnNetwork || mayReachOutside || d.env.config.Brokers != nil {
 		return false
 	}

@@ -35,9 +35,7 @@ type discoveryResult struct {
 	longestProbe time.Duration
 	// historyOfNewConsumerGroup is of a run without committed offsets.
 	historyOfNewConsumerGroup *model.History
-	// failedOnLeakedState says that a run without faults has gone wrong after it read the files of an earlier one.
-	failedOnLeakedState bool
-	hadLongJumps        bool
+	hadLongJumps              bool
 }
 
 // programBehaviorDiscoverer plays the program without faults, one run at a time, to find out what it reads and writes.
@@ -125,7 +123,7 @@ func (d *programBehaviorDiscoverer) playBaselineAtInputPace(ctx context.Context,
 		return nil, nil // that is the usual pace here
 	}
 	spec := policy.RunSpec{Schedule: noFaults(w), Purpose: policy.BaselineRun, Pace: input.Pace(pace)}
-	return playBaseline(ctx, d.playAndCheckStateLeak, d.env.config, w, spec)
+	return playBaseline(ctx, d.play, d.env.config, w, spec)
 }
 
 // playProbe returns no history if waiting for an hour would take an hour, or the start only shows which settings are missing.
@@ -167,8 +165,8 @@ func (d *programBehaviorDiscoverer) playAtDefaultInputPace(ctx context.Context, 
 		}
 		run.warnOfExitsWithoutReading(d.env.console)
 		d.discovered.StartupByProgram = progress.pipeline.startups
-	} else {
-		d.env.stateDirs.warnOfUnusedFolders(run.Program.Volumes)
+	} else if err := checkWipeHasState(d.env.config, run.Program.Volumes); err != nil {
+		return nil, err
 	}
 	if d.env.config.Hop.Request != "" { // a producer may connect only for its first request
 		d.historyOfNewConsumerGroup = run.History
@@ -198,7 +196,7 @@ func (d *programBehaviorDiscoverer) playAndFindRequestPort(ctx context.Context, 
 }
 
 // playDiscoveryRun plays a run with a [discoveryMonitor]. A program that refuses our certificate gets more tries, and so does
-// one of whose connections the guard has spoiled to learn a protocol.
+// one whose server has asked for that.
 func (d *programBehaviorDiscoverer) playDiscoveryRun(ctx context.Context, w sim.World) (*discoveryRun, error) {
 	for {
 		local := d.newRun(runRequest{spec: policy.RunSpec{Schedule: noFaults(w), Purpose: policy.DiscoveryRun}, world: w})
@@ -222,11 +220,8 @@ func (d *programBehaviorDiscoverer) playDiscoveryRun(ctx context.Context, w sim.
 	}
 }
 
-// newRun prepares a run. Until the baseline has its runs, each gets a [stateLeakDetector] if files are watched.
+// newRun prepares a run.
 func (d *programBehaviorDiscoverer) newRun(request runRequest) *localRun {
-	if files := d.env.stateDirs.fileWatch; files != nil && !d.discovered.hasBaseline {
-		request.stateLeakDetector = &stateLeakDetector{fileWatch: files}
-	}
 	if !d.discovered.knowsSinks {
 		request.spec.Shortcuts = d.discovered.shortcutsWithoutFaults(request.world.Profile().Timing)
 	}
@@ -237,10 +232,6 @@ var errLongJumps = errors.New("the program has joined its group again or has end
 
 // playAndObserveBehavior plays a run. Until the baseline has its runs, it keeps the facts that each shows.
 func (d *programBehaviorDiscoverer) playAndObserveBehavior(ctx context.Context, run *localRun) (*runResult, error) {
-	if leaks := run.request.stateLeakDetector; leaks != nil {
-		leaks.fileWatch.Begin()
-		defer leaks.fileWatch.End()
-	}
 	result, err := run.play(ctx)
 	if !d.discovered.hasBaseline {
 		d.discovered.observedBehavior = run.progress.observed
@@ -255,31 +246,9 @@ func (d *programBehaviorDiscoverer) playAndObserveBehavior(ctx context.Context, 
 	return result, err
 }
 
-// playAndCheckStateLeak plays a run after lastRun. It returns an error if the program has read the files of an earlier run, and then
-// has done worse than in that one. Such a run is no reference, and later losses would not be real.
-func (d *programBehaviorDiscoverer) playAndCheckStateLeak(ctx context.Context, request runRequest) (*runResult, error) {
-	run := d.newRun(request)
-	result, err := d.playAndObserveBehavior(ctx, run)
-	leaks := run.request.stateLeakDetector
-	if leaks == nil || !d.env.stateDirs.hasStateLeak() || ctx.Err() != nil || harness.In(err) != nil {
-		return result, err
-	}
-	var symptom string
-	switch profile := d.discovered.profile(); {
-	case leaks.crashesOnOldState:
-		symptom = fmt.Sprintf("ended %d times", leaks.crashCount)
-	case err != nil || d.env.config.Sink != "": // that command may be the reader
-	case checkReadsFromOffsetZero(result, d.env.config) != nil: // the caller reports that
-	case profile.IsStuck(result.History) && !profile.IsStuck(d.lastRun.History):
-		symptom = "did not commit all records"
-	case !result.Writes.wroteAllRecords() && d.lastRun.Writes.wroteAllRecords():
-		symptom = fmt.Sprintf("wrote only %d of %d records", result.Writes.WrittenRecords, result.Writes.InputRecords)
-	}
-	if symptom == "" {
-		return result, err
-	}
-	d.failedOnLeakedState = true
-	return result, fmt.Errorf("%w: in a later run without faults, the program %s", sim.ErrNotTested, symptom)
+// play plays a run after lastRun.
+func (d *programBehaviorDiscoverer) play(ctx context.Context, request runRequest) (*runResult, error) {
+	return d.playAndObserveBehavior(ctx, d.newRun(request))
 }
 
 // findUncheckedWrites finds the rules that cannot see a loss, completes the baseline, and finds the writes that nothing protects.
@@ -291,7 +260,7 @@ func (d *programBehaviorDiscoverer) findUncheckedWrites(ctx context.Context) err
 	}
 	var failure error // of the test itself. Find drops the errors of its run
 	test.Play = func(withProgram bool, inspectEnd func(protect.End)) error {
-		run, err := d.playAndCheckStateLeak(ctx, runRequest{
+		run, err := d.play(ctx, runRequest{
 			spec: policy.RunSpec{Schedule: noFaults(hop.World)}, world: hop.World, withoutProgram: !withProgram, onFinalState: inspectEnd,
 		})
 		run.Forget()

@@ -33,14 +33,14 @@ type discoveryMonitor struct {
 	stoppedTaskCheckedAt time.Time   // for a stopped task
 }
 
-func newDiscoveryMonitor(setup *runSetup, progress *runProgress, jvms *quickstart.JVMs, folders *programStateDirs) *discoveryMonitor {
+func newDiscoveryMonitor(setup *runSetup, progress *runProgress, jvms *quickstart.JVMs) *discoveryMonitor {
 	diagnostics := &startupDiagnostics{
 		config: setup.config, progress: progress,
 		reportedProblems: make(map[string]bool), exitedWithZero: make(map[string]bool), listeningPorts: make(map[uint16]bool),
 	}
 	return &discoveryMonitor{
 		setup: setup, progress: progress, diagnostics: diagnostics,
-		advisor: &startupAdvisor{setup: setup, progress: progress, diagnostics: diagnostics, stateDirs: folders},
+		advisor: &startupAdvisor{setup: setup, progress: progress, diagnostics: diagnostics},
 		processSampler: &processSampler{
 			observed: &progress.observed, diagnostics: diagnostics, jvms: jvms, replicas: len(setup.world.Procs()),
 			wallClockStart: clock.Real(), cpuByPID: make(map[string]time.Duration),

@@ -111,7 +111,7 @@ func (p *runDispatcher) startWorkerIfNew(w *workerHandle) (err error) {
 	w.link.Send(messageToWorker{Setup: &workerSetup{
 		PreparedDatabases: env.config.Prepared(), Isolation: env.startOptions.Isolation,
 		Certificates: env.router.certificates, NoTLS: env.router.noTLS, OmittedEnvVars: env.router.omittedEnvVars,
-		VolumePaths: env.stateDirs.volumePaths, CreatedFilesLog: env.stateDirs.createdFilesLog, CrashLog: p.crashLogPath(),
+		Files: env.files, CrashLog: p.crashLogPath(),
 		DiscoveryHistories: p.discoveryHistories, RulesThatMissLostRecords: hop.Delivery.Blind, WindowClosingRecords: hop.World.Source().Later,
 	}})
 	return nil
@@ -153,15 +153,14 @@ func (p *runDispatcher) crashLogPath() string {
 
 // resourceSharedWithOtherRuns says what a run has in common with other runs beside the machine, or returns "".
 func (p *runDispatcher) resourceSharedWithOtherRuns(r *runResult) string {
-	files := p.env.stateDirs.fileWatch
 	switch outside := p.env.startOptions.Guard.Outside(); {
 	case p.maxConcurrentRuns == 1:
 	case !p.env.startOptions.isIsolated():
 		return "without isolation, the test cannot see what they share"
 	case len(outside) > 0:
 		return "they share " + outside[0]
-	case files != nil:
-		if file := files.Shared(r.Program.Created); file != "" {
+	default:
+		if file := r.Program.Files.Shared(); file != "" {
 			return "they share files such as " + file + ", which --state or $HOPCHECK_DIR would keep apart"
 		}
 	}

@@ -8,8 +8,8 @@
 //
 // Package cli makes a [Config] and a [StartOptions] from the flags and hopcheck.yaml. Then it calls the methods of [Program]:
 //
-//  1. [Program.Open] sets up what all runs share: env.go. Its parts are the choice of the isolation (start.go), ports and
-//     certificates (router.go), the folders of --state (state_folders.go), the clock that jumps (clock.go), and what runs tell
+//  1. [Program.Open] sets up what all runs share: env.go. Its parts are the choice of the isolation (isolation_choice.go), ports and
+//     certificates (router.go), the layers over the user's files (files.go), the clock that jumps (clock.go), and what runs tell
 //     each other (cross_run.go). Package quickstart shortens the start of a JVM.
 //  2. [Program.RunMigration] runs --migrate, for the first contents of all runs: migrate.go. --build has run before: build.go.
 //  3. [Program.Discover] is discovery. It plays the program without faults, first without input and then with it: discovery.go.

@@ -2,7 +2,6 @@ package exec
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -24,10 +23,10 @@ type testEnv struct {
 	beganAt      time.Time // on the real clock
 	waitStatus   *waits.Board
 
-	router    *connectionRouter
-	stateDirs *programStateDirs
-	jvms      *quickstart.JVMs
-	crossRun  crossRunState
+	router   *connectionRouter
+	files    testFiles
+	jvms     *quickstart.JVMs
+	crossRun crossRunState
 	// reserveRecordIDs returns the first of n IDs that no other run has.
 	reserveRecordIDs func(n int) int
 }
@@ -47,7 +46,6 @@ func (e *testEnv) setLogAndStopCallbacks(warn, note func(text string), stop func
 	guard := &e.startOptions.Guard
 	guard.Say = warn
 	guard.Stop = stop
-	guard.OwnDatabase = e.config.Sink != "" || e.config.Reset != ""
 	guard.Dial = netpolicy.Dial
 }
 
@@ -67,6 +65,7 @@ func (e *testEnv) open() (end func(), err error) {
 	}
 	end = func() {
 		e.jvms.Close()
+		e.files.close()
 		e.router.close()
 		certificates.Remove()
 	}
@@ -82,7 +81,7 @@ func (e *testEnv) open() (end func(), err error) {
 	return end, nil
 }
 
-// prepareIsolation chooses the isolation, and prepares what depends on it: the port, the folders for state, and the clock.
+// prepareIsolation chooses the isolation, and prepares what depends on it: the port, the files, and the clock.
 func (e *testEnv) prepareIsolation() error {
 	whyNoBetter, err := e.startOptions.chooseIsolation(e.config, e.router.tempDir())
 	if err != nil {
@@ -97,13 +96,10 @@ func (e *testEnv) prepareIsolation() error {
 			return exit.Failed(err)
 		}
 	}
-	e.stateDirs = &programStateDirs{
-		config: e.config, isolation: e.startOptions.Isolation, console: e.console, createdFilesLog: filepath.Join(e.router.tempDir(), "created"),
-	}
-	if err := e.stateDirs.open([]string{e.config.Out, e.router.tempDir(), string(e.router.certificates)}); err != nil {
+	if e.files, err = openTestFiles(e.config, e.startOptions, e.router.tempDir(), string(e.router.certificates)); err != nil {
 		return err
 	}
-	return requireIsolationForClockJumps(e.config, e.startOptions, whyNoBetter)
+	return requireIsolationForClockJumps(e.config, e.startOptions)
 }
 
 func (e *testEnv) prepareJVMs() {
@@ -119,14 +115,14 @@ func (e *testEnv) prepareJVMs() {
 // openInWorker sets up a worker with the choices of the main process. Call end after the last run.
 func (e *testEnv) openInWorker(from *workerSetup) (end func(), err error) {
 	e.startOptions.Isolation = from.Isolation
-	e.stateDirs = &programStateDirs{volumePaths: from.VolumePaths, createdFilesLog: from.CreatedFilesLog}
+	e.files = from.Files
 	e.router, err = openConnectionRouter(e.startOptions, from.Certificates)
 	if err != nil {
 		return nil, err
 	}
 	e.router.noTLS = from.NoTLS
 	e.router.omittedEnvVars = from.OmittedEnvVars
-	if err := requireIsolationForClockJumps(e.config, e.startOptions, ""); err != nil {
+	if err := requireIsolationForClockJumps(e.config, e.startOptions); err != nil {
 		e.router.close()
 		return nil, err
 	}

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/support/health"
 )
@@ -38,10 +37,6 @@ func (c *Config) healthPorts() (ports []string) {
 	return ports
 }
 
-func (c *Config) hasHealthCommand() bool {
-	return slices.ContainsFunc(c.healthProbes(), func(p health.Probe) bool { return p.Command != "" })
-}
-
 // healthChecks returns the probes with their times.
 func (s *runSetup) healthChecks() health.Checks { return s.world.Profile().Health }
 
@@ -65,13 +60,4 @@ func (s *runSetup) progressTimeout() time.Duration {
 func (p *runProgress) awaitsFirstProbe() bool {
 	const margin = 2 * time.Second
 	return p.setup.config.hasHealthCheck() && p.processes.isReadyForInput && time.Since(p.activity.readyForInputAt) < health.Period+margin
-}
-
-// fileSharedWithProbes returns a file that the program writes in all runs, if a command probes it. Otherwise it returns "". With
-// `test -f /tmp/healthy`, one run would answer for another.
-func (e *testEnv) fileSharedWithProbes(created disk.Journal) string {
-	if !e.config.hasHealthCommand() || e.stateDirs.fileWatch == nil {
-		return ""
-	}
-	return e.stateDirs.fileWatch.Shared(created)
 }

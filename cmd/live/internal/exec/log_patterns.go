@@ -16,6 +16,7 @@ var (
 		`ENOTFOUND|not known|connect call failed`)
 	hostAndPort     = regexp.MustCompile(`(\b[a-z][a-z0-9.-]*|\b\d+\.\d+\.\d+\.\d+|::1)(?:\]?:|['")]*, (?:port[ =])?)(\d{2,5})\b`)
 	needsPrivileges = regexp.MustCompile(`no new privileges|must be owned by uid 0|snap-confine`)
+	failsInLayer    = regexp.MustCompile(`(?i)cross-device link|value too large for defined data type`)
 	aboutData       = regexp.MustCompile(`(?i)json|pars|decod|seriali|marshal|schema|magic byte|field|valid|malformed|missing|` +
 		`undefined|null|nil |(Key|Index|Type|Value|Attribute)Error|FormatException|unexpected`)
 	wantsUUID = regexp.MustCompile(`(?i)(invalid|not a valid|badly formed|pars|must be|expected|cannot|can't|unrecogni[sz]ed).*\b[ug]uid|` +

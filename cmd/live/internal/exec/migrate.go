@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/serverdata"
@@ -39,10 +40,6 @@ var noTelemetry = []string{
 // runProgramMigration runs the command Migrate of one program on stores with some contents, and returns their contents after it.
 func runProgramMigration(ctx context.Context, env *testEnv, m Member, before *engine.First) (*engine.First, error) {
 	env.router.printSetupOnce()
-	if !env.startOptions.isIsolated() && !env.config.hasFlag("isolation") {
-		return nil, exit.Wrong("--migrate: this test has no isolation, so a URL in a file of the tool would lead it to your " +
-			"real database. Let the command take its address from a variable, such as DATABASE_URL, and then add --isolation none")
-	}
 	entry := env.waitStatus.Open("the test")
 	defer entry.Close()
 	defer entry.Block("the command of --migrate", fmt.Sprintf("It runs once for all runs. The test ends it after %v",
@@ -50,7 +47,7 @@ func runProgramMigration(ctx context.Context, env *testEnv, m Member, before *en
 	flag := strings.TrimSuffix("--migrate of "+m.Name, " of ")
 	after, err := migrateOnNewServers(ctx, env, m, before)
 	if refused := env.startOptions.Guard.Err(); refused != nil {
-		return nil, exit.Failed(fmt.Errorf("%s: %s", flag, strings.Replace(refused.Error(), "the program", "the command", 1)))
+		return nil, exit.Failed(fmt.Errorf("%s: %w", flag, refused))
 	}
 	return after, exit.Failed(harness.Failed(flag, err))
 }
@@ -65,7 +62,7 @@ func migrateOnNewServers(ctx context.Context, env *testEnv, m Member, before *en
 		return nil, err
 	}
 	defer all.Close()
-	isolation, err := env.router.isolateRun(all.Fronts(), nil, true, nil)
+	isolation, err := env.router.isolateRun(all.Fronts(), nil, true)
 	defer isolation.close()
 	if err != nil {
 		return nil, err
@@ -80,6 +77,9 @@ func migrateOnNewServers(ctx context.Context, env *testEnv, m Member, before *en
 	command := env.router.newCommand(all, isolation, kafkaAndS3.Target, env.config.Hop.Partitions).Of(m.Name)
 	command.State = filepath.Join(env.router.tempDir(), "migrate-"+m.Name)
 	command.Dir = m.Dir
+	if command.Files, err = env.files.forRun(disk.Migration, isolation.network, nil, nil); err != nil {
+		return nil, err
+	}
 	if err := os.Mkdir(command.State, 0o700); err != nil {
 		return nil, err
 	}
@@ -109,6 +109,9 @@ func migrateOnNewServers(ctx context.Context, env *testEnv, m Member, before *en
 	after, err := runMigrationCommand(ctx, shell, &env.startOptions.Guard, &connected, contents)
 	if err == nil {
 		_, err = all.Holds(ctx, new(rows.Reader))
+	}
+	if err == nil {
+		err = env.files.keep(isolation.network, true)
 	}
 	return after, cmp.Or(all.Failure(), kafkaAndS3.Failure(), err)
 }

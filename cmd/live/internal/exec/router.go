@@ -173,13 +173,21 @@ func (p *shellCommandLauncher) startOnce() (_ *sandbox.Keeper, err error) {
 	return p.process, harness.Failed("the process that starts the commands of a test", err)
 }
 
-func (p *shellCommandLauncher) descendantPIDs() []string {
+// pids returns the ID of the process, if it has started.
+func (p *shellCommandLauncher) pids() []int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.process == nil {
 		return nil
 	}
-	return sockets.Family(p.process.Pid)
+	return []int{p.process.Pid}
+}
+
+func (p *shellCommandLauncher) descendantPIDs() (all []string) {
+	for _, pid := range p.pids() {
+		all = append(all, sockets.Family(pid)...)
+	}
+	return all
 }
 
 func (p *shellCommandLauncher) close() {

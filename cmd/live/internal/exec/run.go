@@ -30,9 +30,8 @@ type runRequest struct {
 	spec  policy.RunSpec
 	world sim.World
 
-	rounds            *roundSeries       // if the run belongs to a pool
-	stateLeakDetector *stateLeakDetector // during discovery
-	sourceLineReplay  *sourceLineReplay  // if the run only looks for the line of a request
+	rounds           *roundSeries      // if the run belongs to a pool
+	sourceLineReplay *sourceLineReplay // if the run only looks for the line of a request
 	// onlyChecksConsumerStop says that the run only shows whether the consumer stops.
 	onlyChecksConsumerStop bool
 	// withoutProgram says that the run only looks for rules that cannot see a loss.
@@ -71,7 +70,7 @@ func newLocalRun(env *testEnv, known discoveredProgram, request runRequest) *loc
 	}
 	r.progress = newRunProgress(r.setup, &env.crossRun.replicationNeverAcked)
 	if r.setup.isDiscoveryRun() {
-		r.discoveryMonitor = newDiscoveryMonitor(r.setup, r.progress, env.jvms, env.stateDirs)
+		r.discoveryMonitor = newDiscoveryMonitor(r.setup, r.progress, env.jvms)
 	}
 	return r
 }
@@ -96,7 +95,7 @@ func (r *localRun) play(ctx context.Context) (*runResult, error) {
 }
 
 // playOnNewServers starts all that the run needs, plays it, and ends all that again.
-func (r *localRun) playOnNewServers(ctx context.Context) (runSummary, error) {
+func (r *localRun) playOnNewServers(ctx context.Context) (_ runSummary, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	clock.Start()
@@ -109,6 +108,7 @@ func (r *localRun) playOnNewServers(ctx context.Context) (runSummary, error) {
 	if err := r.openServers(ctx, &cleanup); err != nil {
 		return runSummary{}, exit.Failed(err)
 	}
+	defer func() { err = cmp.Or(err, r.env.files.endRun(r.setup, r.servers.isolation.network, r.servers.files)) }()
 	r.progress.activity = newProgramActivity(&r.progress.tracker) // the start of the servers is no time of the program
 	r.applyShortcuts(&cleanup)
 	r.run.Program.ShortLifetimes = round.Demotes(r.setup.spec.Schedule)
@@ -124,7 +124,7 @@ func (r *localRun) playOnNewServers(ctx context.Context) (runSummary, error) {
 		setup: r.setup, progress: r.progress, sinkReader: audit, confirmedFindings: tester.Confirmed, rounds: r.request.rounds,
 		onlyChecksConsumerStop: r.request.onlyChecksConsumerStop, isSourceLineReplay: r.request.sourceLineReplay != nil,
 	}
-	r.setEventHandler(cancel)
+	r.setEventHandler()
 	r.setStatusHandler(ctx, cancel, early)
 	r.setInputDrainedHandler(ctx, audit, lateWrites, records)
 	if r.setup.withoutProgram {
@@ -166,7 +166,7 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 	if r.discoveryMonitor != nil {
 		askForRepeat = r.discoveryMonitor.requestRerun
 	}
-	r.servers, err = openRunServers(ctx, r.setup, r.env.router, askForRepeat, cleanup)
+	r.servers, err = openRunServers(ctx, r.setup, r.env, askForRepeat, cleanup)
 	if err != nil {
 		return err
 	}
@@ -205,7 +205,7 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 func (r *localRun) backsOff() bool {
 	options, program := r.setup.startOptions, r.run.Program
 	mayCountOutside := !options.isIsolated() || len(options.Guard.Outside()) > 0
-	if mayCountOutside || program.Volumes.Paths != nil || program.Created.HasFiles() {
+	if mayCountOutside || program.Volumes.Paths != nil || program.Files.HasFiles() {
 		return false
 	}
 	r.backedOff.Store(true)
@@ -292,15 +292,9 @@ type eventHandler func(*model.Event)
 func (handle eventHandler) Apply(e *model.Event) { handle(e) }
 
 // setEventHandler passes each event of the run to the parts that follow it.
-func (r *localRun) setEventHandler(cancel context.CancelFunc) {
+func (r *localRun) setEventHandler() {
 	r.run.Tracker = &r.progress.tracker
 	r.run.Progress = eventHandler(func(e *model.Event) {
-		if leaks := r.request.stateLeakDetector; leaks != nil {
-			leaks.observe(e, r.setup, r.servers.isolation)
-			if leaks.crashesOnOldState {
-				cancel()
-			}
-		}
 		r.progress.Apply(e)
 		if probe := r.request.world.Probe(); probe != nil {
 			probe.Apply(e)

@@ -49,7 +49,6 @@ func (c *userCommands) open(cleanup *cleanupStack) (err error) {
 func (c *userCommands) newShell(shell programs.ShellConfig) (*programs.Shell, error) {
 	names := worlds.Names{ID: c.setup.id}
 	shell.Topics, shell.Objects = names.Topics(), names.Objects()
-	shell.Unisolated = c.setup.startOptions.noteUnisolatedCommand
 	shell.Parent = c.parent.startOnce
 	shell.Killed = c.killed
 	shell.Log = c.setup.folder.CommandLog()
@@ -88,5 +87,8 @@ func (c *userCommands) runShell(ctx context.Context, flag string, run func(conte
 	advice := fmt.Sprintf("Each run calls it, so it should end soon. The test ends it after %v", timeout)
 	defer c.statusLine.Block("the command of "+flag, advice)()
 	out, err := run(ctx)
+	if err != nil && c.setup.startOptions.isIsolated() && needsPrivileges.MatchString(err.Error()) {
+		err = fmt.Errorf("%w\n%s", err, privilegesAdvice)
+	}
 	return out, harness.Failed("the command of "+flag, err)
 }

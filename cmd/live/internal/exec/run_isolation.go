@@ -24,7 +24,7 @@ type runIsolation struct {
 	netpolicy.Run
 	network               sandbox.Network
 	connectionGuardSocket string
-	commandPIDs           func() []string // of commands outside its network
+	commandParent         *shellCommandLauncher
 	closers               []func()
 
 	mu       sync.Mutex
@@ -34,16 +34,14 @@ type runIsolation struct {
 // guardSocketCount numbers the sockets of guards.
 var guardSocketCount atomic.Int64
 
-// isolateRun prepares the isolation of a run. requestRerun may be nil. Close the result also after an error.
-func (c *connectionRouter) isolateRun(
-	fronts []programs.Front, direct []string, isFirstRun bool, askForRepeat func(),
-) (*runIsolation, error) {
+// isolateRun prepares the isolation of a run. Close the result also after an error.
+func (c *connectionRouter) isolateRun(fronts []programs.Front, direct []string, isFirstRun bool) (*runIsolation, error) {
 	c.printSetupOnce() // not earlier, so that a mistake in the input is the only line
 	socket := filepath.Join(c.tempDir(), fmt.Sprintf("g%x", guardSocketCount.Add(1)))
-	r := &runIsolation{commandPIDs: c.commandParent.descendantPIDs, connectionGuardSocket: socket}
+	r := &runIsolation{commandParent: &c.commandParent, connectionGuardSocket: socket}
 	r.Run = netpolicy.Run{
 		Guard: &c.startOptions.Guard, Provides: providedServers(c.startOptions.Ports, fronts), Direct: direct, Listens: r.hasListenerAt,
-		Retries: isFirstRun && !c.certificates.Insists(), Repeat: askForRepeat,
+		Retries: isFirstRun && !c.certificates.Insists(),
 	}
 	if c.startOptions.Isolation == sandbox.OwnNetwork {
 		keeper, err := sandbox.Keep(c.tempDir())
@@ -128,12 +126,12 @@ func (r *runIsolation) hasListenerAt(a netpolicy.Address) bool {
 		network = r.Keeper.Pid
 	}
 	if a.Port == 0 {
-		return sockets.BoundBy(network, func() []string { return append(r.allPIDs(), r.commandPIDs()...) }, a.Host)
+		return sockets.BoundBy(network, func() []string { return append(r.allPIDs(), r.commandParent.descendantPIDs()...) }, a.Host)
 	}
 	if r.Keeper != nil {
 		return sockets.HasListener(network, a.Port)
 	}
-	return sockets.AtPort(network, a.Port).HeldBy(r.copyLifePIDs())
+	return sockets.AtPort(network, a.Port).HeldBy(append(r.copyLifePIDs(), r.commandParent.pids()...))
 }
 
 // pollConnections shows the guard the connections of a run without isolation. Later runs are many, so it looks less often.

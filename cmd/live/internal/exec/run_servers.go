@@ -3,6 +3,8 @@ package exec
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"os"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
@@ -30,6 +32,7 @@ type runServers struct {
 	kafkaAndS3            *programs.Servers
 	databaseAndWebServers servers.All
 	isolation             *runIsolation
+	files                 disk.Files
 	// webRequests has the requests to web services. It is nil if no rule is checked.
 	webRequests *collect.Collector
 	// killedCommands has the first command of the user that has not ended by itself.
@@ -40,7 +43,7 @@ type runServers struct {
 
 // openRunServers starts them. It adds to cleanup also before an error. requestRerun is nil after discovery.
 func openRunServers(
-	ctx context.Context, setup *runSetup, c *connectionRouter, askForRepeat func(), cleanup *cleanupStack,
+	ctx context.Context, setup *runSetup, env *testEnv, askForRepeat func(), cleanup *cleanupStack,
 ) (*runServers, error) {
 	relayCommand, removeOffsets, err := withFreshConnectOffsetsFile(setup.config.Relay)
 	cleanup.add(removeOffsets)
@@ -58,10 +61,13 @@ func openRunServers(
 		return nil, err
 	}
 	cleanup.add(s.databaseAndWebServers.Close)
-	s.isolation, err = c.isolateRun(s.databaseAndWebServers.Fronts(), s.databaseAndWebServers.Sockets(), setup.isDiscoveryRun(), askForRepeat)
+	s.isolation, err = env.router.isolateRun(s.databaseAndWebServers.Fronts(), s.databaseAndWebServers.Sockets(), setup.isDiscoveryRun())
 	cleanup.add(s.isolation.close)
 	if err != nil {
 		return nil, harness.Failed("the network of the run", err)
+	}
+	if err := s.protectFiles(setup, &env.files, cleanup); err != nil {
+		return nil, err
 	}
 	s.kafkaAndS3, err = programs.NewServers(s.isolation.network, len(setup.world.Procs()), setup.config.Brokers)
 	if err != nil {
@@ -69,6 +75,17 @@ func openRunServers(
 	}
 	cleanup.add(s.kafkaAndS3.Close)
 	return s, nil
+}
+
+// protectFiles gives the run its layers. Its folder must exist for that, because it stays the real one.
+func (s *runServers) protectFiles(setup *runSetup, files *testFiles, cleanup *cleanupStack) (err error) {
+	folder := string(setup.folder)
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return fmt.Errorf("making the folder of a run: %w", err)
+	}
+	cleanup.add(func() { _ = os.Remove(folder) }) // it is empty only if the run has not begun
+	s.files, err = files.forRun(setup.id, s.isolation.network, []string{folder}, s.databaseAndWebServers.Sockets())
+	return err
 }
 
 // failure returns why the run must not be judged, or nil.
@@ -92,8 +109,8 @@ func programCommand(env *testEnv, setup *runSetup, s *runServers) *programs.Comm
 	}
 	c.Keys = config.Hop.Keys()
 	c.State = setup.stateDir()
-	c.Volumes = env.stateDirs.volumesForRun(c.State)
-	c.Created = disk.Journal{File: env.stateDirs.createdFilesLog, Run: setup.id}
+	c.Volumes = env.files.volumesForRun(c.State)
+	c.Files = s.files
 	c.Java = programs.Java{
 		Quick: known.OnJVM, OwnTemp: known.OnJVM && known.hasChangelogTopic(), Of: env.jvms.StartOptions(jvmClassListDir(env, setup)),
 	}

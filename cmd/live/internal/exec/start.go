@@ -3,7 +3,6 @@ package exec
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -12,7 +11,6 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
-	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
@@ -43,29 +41,6 @@ func (s *StartOptions) progressTimeout() time.Duration {
 // isIsolated reports whether each connection of the program is decided before it is made.
 func (s *StartOptions) isIsolated() bool { return s.Isolation != sandbox.None }
 
-// inContainer fits a command whose program is no child of ours, but of a container engine.
-var inContainer = regexp.MustCompile(`^(\S*/)?(docker|podman|nerdctl)(-compose)? |` +
-	`(^|[\s/;&|(])(docker|podman|nerdctl)([ -]compose\s(.*\s)?|\s+container\s+|\s+)(run|up|start|exec)(\s|$)`)
-
-// chooseIsolation sets the isolation, unless the user has. It returns why that is no better one, as " (reason)", or "".
-func (s *StartOptions) chooseIsolation(config *Config, tempDir string) (whyNoBetter string, err error) {
-	switch {
-	case s.Isolation != "":
-		if err := s.Isolation.Try(tempDir); err != nil {
-			return "", exit.Failed(fmt.Errorf("--isolation %s does not work here: %w", s.Isolation, err))
-		}
-	case inContainer.MatchString(strings.Join(config.Command, " ")) || inContainer.MatchString(config.Relay):
-		s.Isolation = sandbox.None
-		whyNoBetter = " (a container is no child of the test)"
-	default:
-		s.Isolation, err = sandbox.Best(tempDir)
-		if err != nil {
-			whyNoBetter = " (" + err.Error() + ")"
-		}
-	}
-	return whyNoBetter, nil
-}
-
 // printClockAndIsolation tells the user of the clock, the isolation and Choices.
 func (s *StartOptions) printClockAndIsolation(to *console, whyNoBetterIsolation string) {
 	if clock.Jumps() || strings.HasPrefix(s.WhyRealClock, "--") { // the user knows of a flag
@@ -80,8 +55,7 @@ func (s *StartOptions) printClockAndIsolation(to *console, whyNoBetterIsolation 
 		to.log(fmt.Sprintf("isolation: filter%s. Each connection is checked first, but host names must resolve, and runs share ports",
 			why))
 	case sandbox.None:
-		to.warn(fmt.Sprintf("warning: isolation: none%s. The program can reach every server that its settings name. It is stopped at "+
-			"the first foreign connection that the test can see", why))
+		to.log("isolation: none. The program is stopped at the first foreign connection that the test can see")
 	}
 	for _, choice := range s.AutoChoiceNotices {
 		to.warn(choice)
@@ -94,12 +68,6 @@ func (s *StartOptions) describeClock() string {
 		return "clock: jumping. Whenever all processes of the test wait, their time jumps to the next timeout"
 	}
 	return "clock: real (" + s.WhyRealClock + ")"
-}
-
-// noteUnisolatedCommand is told of a command that runs without isolation, because it has a word such as sudo.
-func (s *StartOptions) noteUnisolatedCommand(who, word string) {
-	clock.Leave(who + " has " + word)
-	s.Guard.Unisolated(who, word)
 }
 
 // describeDefaultServerAddress says where a program finds a server without a variable. usual is the port of localhost for that server.

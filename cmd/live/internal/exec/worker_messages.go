@@ -37,8 +37,7 @@ type workerSetup struct {
 	Certificates      trust.Folder
 	NoTLS             bool
 	OmittedEnvVars    []string
-	VolumePaths       []string
-	CreatedFilesLog   string
+	Files             testFiles
 	CrashLog          string
 
 	// From these, it finds the same world as the main process.

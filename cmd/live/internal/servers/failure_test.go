@@ -26,20 +26,16 @@ func get(ctx context.Context, to Served, path string) {
 	}
 }
 
-// TestFailedMock wants no audit of a run in which a mock has given no whole response. A mock that the user has not named may be missing
-// from the start, and a program may give up a request.
+// TestFailedMock wants no audit of a run in which a mock has given no whole response. A program may give up a request.
 func TestFailedMock(t *testing.T) {
 	for name, c := range map[string]struct {
-		isNamed bool
-		paths   []string
-		fails   bool
+		paths []string
+		fails bool
 	}{
-		"answers":               {true, []string{"/ok", "/error"}, false},
-		"dies":                  {true, []string{"/dies", "/ok"}, true},
-		"dies in its body":      {true, []string{"/half"}, true},
-		"is given up":           {true, []string{"/hangs", "/ok"}, false},
-		"unnamed and missing":   {false, []string{"/dies", "/dies"}, false},
-		"unnamed and then dies": {false, []string{"/ok", "/dies"}, true},
+		"answers":          {[]string{"/ok", "/error"}, false},
+		"dies":             {[]string{"/dies", "/ok"}, true},
+		"dies in its body": {[]string{"/half"}, true},
+		"is given up":      {[]string{"/hangs", "/ok"}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			giveUp := make(chan context.CancelFunc, 1)
@@ -60,10 +56,7 @@ func TestFailedMock(t *testing.T) {
 				}
 			}))
 			defer mock.Close()
-			services := web.WithMocks(nil, []string{"API_URL=" + mock.URL})
-			if c.isNamed {
-				services = []web.Service{must(web.Parse("API_URL=" + mock.URL))}
-			}
+			services := []web.Service{must(web.Parse("API_URL=" + mock.URL))}
 			all := must(Open(t.Context(), Web{Guard: &netpolicy.Guard{Say: func(string) {}}}.Servers(services), Run{}))
 			defer all.Close()
 			for _, path := range c.paths {

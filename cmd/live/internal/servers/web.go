@@ -37,9 +37,6 @@ func (t Web) Servers(services []web.Service) (all []Server) {
 			t.Guard.Allow = append(t.Guard.Allow, addressesOf(s)...)
 			continue
 		}
-		if s.Mock != nil && t.Guard.Refuse.Cover(mockOf(s)) {
-			continue
-		}
 		if all = append(all, t.server(s)); s.Host != "" && !web.Local(s.Host) {
 			remote = append(remote, s)
 		}

@@ -1,65 +1,86 @@
 package disk
 
 import (
+	"bufio"
 	"errors"
 	"fmt"
-	"io/fs"
+	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
-
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/place"
-	"github.com/hopcheck/hopcheck/sim/support/harness"
+	"syscall"
 )
 
-// Journal is a file in which the runs of a test note where their programs create files. It also has the files that live too
-// briefly for a [Watch], such as a batch that is written, uploaded and removed.
+// Journal is a file in which the runs of a test note which files their programs write.
 type Journal struct {
 	File string `json:"file"`
 	Run  string `json:"run"` // the ID of this one
 }
 
-// Writer returns a function that notes a file, or nil for the zero value. That function is safe for concurrent use. It calls
-// fail with a [harness.Error] if the journal cannot be written, because the test would then miss that runs share a file.
-func (j Journal) Writer(fail func(error)) func(path string) {
-	if j.File == "" {
-		return nil
+// use says whose file a run has written.
+type use string
+
+const (
+	private use = "private" // no other run sees it. The entry has no path
+	allowed use = "allowed" // the user's
+	created use = "created" // the test's, but other runs see it
+)
+
+type entry struct {
+	run  string
+	use  use
+	path string
+}
+
+// read returns the entries from an offset on, and the offset after them.
+func (j Journal) read(offset int64) (all []entry, end int64) {
+	f, err := os.Open(j.File)
+	if err != nil { // no program has written a file
+		return nil, offset
 	}
-	var noted sync.Map
-	return func(path string) {
-		if noState.MatchString(filepath.Base(path)) {
-			return
+	defer f.Close()
+	for r := bufio.NewReader(io.NewSectionReader(f, offset, math.MaxInt64-offset)); ; {
+		text, err := r.ReadString(0)
+		if err != nil {
+			return all, offset
 		}
-		if _, again := noted.LoadOrStore(placeOf(path), true); again {
-			return
-		}
-		if err := j.add(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // without its folder, the test has ended
-			fail(harness.Failed("the list of files that the program creates", err))
+		offset += int64(len(text))
+		if fields := strings.SplitN(strings.TrimSuffix(text, "\x00"), " ", 3); len(fields) == 3 {
+			all = append(all, entry{fields[0], use(fields[1]), fields[2]})
 		}
 	}
 }
 
-func (j Journal) add(path string) error {
-	f, err := os.OpenFile(j.File, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(f, "%s %s\x00", j.Run, path)
-	return errors.Join(err, f.Close())
+func (j Journal) entries() []entry {
+	all, _ := j.read(0)
+	return all
 }
 
-// HasFiles reports whether the run has created a file that may have state.
+// HasFiles reports whether the run has written a file that may have state.
 func (j Journal) HasFiles() bool {
-	text, _ := os.ReadFile(j.File) // without it, no program has created a file
-	for entry := range strings.SplitSeq(string(text), "\x00") {
-		run, path, _ := strings.Cut(entry, " ")
-		if run == j.Run && !noState.MatchString(filepath.Base(filepath.Dir(path))) {
-			return true
+	return slices.ContainsFunc(j.entries(), func(e entry) bool { return e.run == j.Run && mayHaveState(e.path) })
+}
+
+// Shared returns a file through which other runs can disturb the run, or "".
+func (j Journal) Shared() string {
+	var own []string
+	others := make(map[string]bool)
+	for _, e := range j.entries() {
+		switch {
+		case e.use == private || !mayHaveState(e.path):
+		case e.run == j.Run:
+			own = append(own, e.path)
+		default:
+			others[placeOf(e.path)] = true
 		}
 	}
-	return false
+	if i := slices.IndexFunc(own, func(path string) bool { return others[placeOf(path)] }); i >= 0 {
+		return own[i]
+	}
+	return ""
 }
 
 // placeOf returns what two runs must have in common to meet at a file. That is its folder, which a program may list, unless all
@@ -71,25 +92,73 @@ func placeOf(path string) string {
 	return path
 }
 
-// Shared returns a file through which other runs may have disturbed the run of a journal, or "".
-func (w *Watch) Shared(j Journal) string {
-	if l, found := w.Leak(); found {
-		return l.File
+// Migration is the Run of --migrate. Its files stay until the test ends.
+const Migration = "migration"
+
+// RemoveState removes the files with state that the run has created, so that the next one does not begin with them.
+func (j Journal) RemoveState() {
+	all, stays := j.entries(), make(map[string]bool)
+	for _, e := range all {
+		stays[e.path] = stays[e.path] || e.run == Migration
 	}
-	text, _ := os.ReadFile(j.File) // without it, no program has created a file
-	var own []string
-	others := make(map[string]bool)
-	for entry := range strings.SplitSeq(string(text), "\x00") {
-		if run, path, _ := strings.Cut(entry, " "); run == j.Run {
-			own = append(own, path)
-		} else {
-			others[placeOf(path)] = true
+	remove(all, func(e entry) bool { return e.run == j.Run && mayHaveState(e.path) && !stays[e.path] })
+}
+
+// RemoveAll removes the files that the runs have created. The next test would take them for the user's.
+func (j Journal) RemoveAll() { remove(j.entries(), func(entry) bool { return true }) }
+
+func remove(all []entry, chosen func(entry) bool) {
+	for _, e := range all {
+		if e.use == created && chosen(e) {
+			_ = syscall.Unlink(e.path) // the program may have removed it
 		}
 	}
-	for _, path := range own {
-		if others[placeOf(path)] && w.mayBeState(path) && w.mayBeState(place.Real(path)) {
-			return w.short(path)
-		}
+}
+
+// entries is what one process knows of a journal.
+type entries struct {
+	mu      sync.Mutex
+	added   map[entry]bool
+	created map[string]bool
+	offset  int64
+}
+
+// add appends an entry, unless this process has.
+func (k *entries) add(j Journal, how use, path string) error {
+	if how == private {
+		path = ""
 	}
-	return ""
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	e := entry{j.Run, how, path}
+	if k.added[e] {
+		return nil
+	}
+	f, err := os.OpenFile(j.File, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(f, "%s %s %s\x00", e.run, e.use, e.path)
+	if k.added == nil {
+		k.added = make(map[entry]bool)
+	}
+	k.added[e] = err == nil
+	return errors.Join(err, f.Close())
+}
+
+// hasCreated reports whether some run of the test has created a file.
+func (k *entries) hasCreated(j Journal, path string) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.created == nil {
+		k.created = make(map[string]bool)
+	}
+	var more []entry
+	if !k.created[path] {
+		more, k.offset = j.read(k.offset)
+	}
+	for _, e := range more {
+		k.created[e.path] = k.created[e.path] || e.use == created
+	}
+	return k.created[path]
 }

@@ -1,42 +1,58 @@
 package disk
 
 import (
+	"os"
 	"path/filepath"
+	"strings"
 	"testing"
-
-	"github.com/hopcheck/hopcheck/sim/support/harness"
 )
 
+// TestShared has runs that create files where there is no layer.
 func TestShared(t *testing.T) {
-	for _, c := range []struct{ own, other, want string }{
-		{"/tmp/batch.json", "/tmp/batch.json", "/tmp/batch.json"},
-		{"/tmp/tmpa81x", "/tmp/tmpk20c", ""},
-		{"/app/my spool/17", "/app/my spool/18", "./my spool/17"},
-		{"/app/a/17", "/app/b/17", ""},
-		{"/app/state/17", "/app/state/17", ""},
-		{"/app/app.log", "/app/app.log", ""},
-		{"/app/__pycache__/a.pyc.1", "/app/__pycache__/a.pyc.2", ""},
-		{"/dev/null", "/dev/null", ""},
+	for name, c := range map[string]struct {
+		first, second string
+		how           use
+		isShared      bool
+	}{
+		"one file":          {"/srv/state.db", "/srv/state.db", created, true},
+		"one spool":         {"/srv/spool/1", "/srv/spool/2", created, true},
+		"an allowed file":   {"/srv/state.db", "/srv/state.db", allowed, true},
+		"temporary files":   {"/tmp/a1", "/tmp/a2", created, false},
+		"a log":             {"/srv/app.log", "/srv/app.log", created, false},
+		"each in its layer": {"/srv/state.db", "/srv/state.db", private, false},
 	} {
-		file := filepath.Join(t.TempDir(), "created")
-		own := Journal{file, "own"}
-		own.Writer(func(err error) { t.Error(err) })(c.own)
-		own.Writer(func(err error) { t.Error(err) })(c.own) // after a restart
-		Journal{file, "other"}.Writer(func(err error) { t.Error(err) })(c.other)
-		if got := NewWatch([]string{"/app"}, []string{"/app/state"}).Shared(own); got != c.want {
-			t.Errorf("%+v: got %q", c, got)
+		file := filepath.Join(t.TempDir(), "journal")
+		first, second := Journal{file, "1"}, Journal{file, "2"}
+		if err := new(entries).add(first, c.how, c.first); err != nil || second.HasFiles() || first.Shared() != "" {
+			t.Fatalf("%s: after one run: %v", name, err)
+		}
+		if err := new(entries).add(second, c.how, c.second); err != nil || second.Shared() != "" != c.isShared {
+			t.Errorf("%s: they share %q, %v", name, second.Shared(), err)
+		}
+		if second.HasFiles() == strings.HasSuffix(c.second, ".log") {
+			t.Errorf("%s: HasFiles is %t", name, second.HasFiles())
 		}
 	}
 }
 
-// A journal that cannot be written must not look like one of a program without files. After the end of the test, that is no error.
-func TestJournalReportsAFailedWrite(t *testing.T) {
-	dir := t.TempDir()
-	for file, fails := range map[string]bool{dir: true, filepath.Join(dir, "removed", "journal"): false} {
-		var got error
-		Journal{file, "run"}.Writer(func(err error) { got = err })("/data/state.db")
-		if (harness.In(got) != nil) != fails {
-			t.Errorf("%s: error %v", file, got)
+func TestRemoval(t *testing.T) {
+	t.Chdir(t.TempDir())
+	left := func() string {
+		names, _ := filepath.Glob("*.*")
+		return strings.Join(names, " ")
+	}
+	for _, e := range []entry{
+		{Migration, created, "schema.db"}, {"1", created, "schema.db"}, {"1", created, "state.db"}, {"1", created, "app.log"},
+		{"1", allowed, "users.csv"}, {"2", created, "other.db"},
+	} {
+		if err := os.WriteFile(e.path, nil, 0o600); err != nil || new(entries).add(Journal{"journal", e.run}, e.use, e.path) != nil {
+			t.Fatal(err)
 		}
+	}
+	if (Journal{"journal", "1"}).RemoveState(); left() != "app.log other.db schema.db users.csv" {
+		t.Errorf("after the run: %s", left())
+	}
+	if (Journal{File: "journal"}).RemoveAll(); left() != "users.csv" {
+		t.Errorf("after the test: %s", left())
 	}
 }

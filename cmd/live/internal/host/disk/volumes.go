@@ -1,5 +1,3 @@
-// Package disk handles the state that a program keeps in local files. [Volumes] gives each process of a run its own
-// folders, and a [Watch] finds files that one run has changed and a later one reads.
 package disk
 
 import (

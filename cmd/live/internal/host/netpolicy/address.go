@@ -40,7 +40,7 @@ func Parse(text string) (a Address, err error) {
 	if !strings.Contains(text, "://") {
 		text = "//" + text
 	}
-	const want = "want a host such as db.example.com, with or without :PORT, or the absolute path of a socket"
+	const want = "want a host such as db.example.com, with or without :PORT, or a path that begins with / or ./"
 	u, err := url.Parse(strings.TrimPrefix(text, "jdbc:"))
 	if err != nil || u.Scheme == "" && u.Path != "" {
 		return a, errors.New(want)

@@ -33,7 +33,7 @@ func (r *Run) Decide(c Connection) Decision {
 	}
 	// It may be the user's own MySQL, at another port. At a Unix socket, the server's greeting will show that.
 	if c.Stage == Silent && q.server.Protocol == "" && !c.served() && (q.Migrates || !q.among(q.Allow)) {
-		q.server.Protocol = q.provided(func(p Provided) bool { return Named(p.Protocol).Greets }).Protocol
+		q.server.Protocol = q.greeter().Protocol
 	}
 	d := Decision{Key: q.ours(), Real: q.real}
 	if d.Do = q.action(d.Key != ""); d.Do == Pass && web(q.server.Protocol) && d.Key == "" {
@@ -42,6 +42,7 @@ func (r *Run) Decide(c Connection) Decision {
 	if d.Do == Pass && q.forbidden() {
 		return Decision{Do: Refuse}
 	}
+	d.MayDial = d.Do == Pass && (q.allowed() || q.awaitsGreeting())
 	return d
 }
 
@@ -72,19 +73,20 @@ func (q question) dispensable() bool {
 	// A name is resolved only once no first bytes can come that show another host at that IP address.
 	resolve := q.Stage != Dialed || q.serverSpeaksFirst()
 	named := slices.ContainsFunc(q.Refuse, q.is) || resolve && q.among(q.Refuse)
-	return !q.Command && (named || slices.ContainsFunc(dispensable, q.is) && q.ours() == "" && q.passes() == "")
+	isUsual := slices.ContainsFunc(dispensable, q.is) || desktopSocket.MatchString(q.To.Host)
+	return named || isUsual && q.ours() == "" && !q.allowed()
 }
 
 // action has the rules for each stage. ours says that the test has a server for the connection.
 func (q question) action(ours bool) Action {
 	kind := Named(q.server.Protocol)
-	passes := !ours && q.passes() != ""
+	passes := func() bool { return !ours && (q.allowed() || q.onlyMisses()) } // it can take milliseconds
 	switch q.Stage {
 	case Dialed: // any protocol may be at the ports of HTTP, but Kafka is not at that of a database
 		switch greets := q.serverSpeaksFirst(); {
 		case q.closed():
 			return Refuse
-		case passes && (greets || q.real.Local() && kind.Ports != nil && kind.Name != HTTP):
+		case (greets || q.real.Local() && kind.Ports != nil && kind.Name != HTTP) && passes():
 			return Pass
 		case ours && kind.Greets:
 			q.replaced()
@@ -99,29 +101,29 @@ func (q question) action(ours bool) Action {
 			return Replace
 		case ours:
 			return Look
-		case passes:
+		case passes() || q.awaitsGreeting():
 			return Pass
 		}
 		return Refuse // unless it speaks after all
 	case Encrypted:
 		switch {
-		case passes && (q.server.Protocol != "" || q.among(q.Allow)):
+		case (q.server.Protocol != "" || q.among(q.Allow)) && passes():
 			return Pass
 		case q.server.Protocol != http2:
 			return Look
 		}
 	case Distrusted:
-		return q.distrusted(passes)
+		return q.distrusted()
 	case Spoke:
 		switch {
 		case ours:
 			q.replaced()
 			return Replace
-		case passes:
+		case passes():
 			return Pass
 		}
 	case Absent, Empty:
-		q.unserved(q.Stage == Absent || !ours && !passes)
+		q.unserved(q.Stage == Absent || !ours && !passes())
 		return Refuse
 	case Passing:
 		q.learn(q.real, q.Protocol, q.Greeted)
@@ -133,20 +135,14 @@ func (q question) action(ours bool) Action {
 }
 
 // distrusted handles a program that has refused our certificate. Replace lets the run try other ways to trust it.
-func (q question) distrusted(passes bool) Action {
-	if passes && q.server.Protocol == "" && q.Repeat != nil {
-		if q = q.probed(); q.server.Protocol != "" && q.ours() == "" { // from now on, it passes with its own TLS
-			q.Repeat()
-			return Refuse
-		}
-	}
+func (q question) distrusted() Action {
 	if q.miss(q.server); q.ours() != "" || q.Retries {
 		return Replace
 	}
 	if q.server.Protocol == "" {
 		lines := []string{
-			fmt.Sprintf("the program uses TLS for %s, and does not trust the CA of the test. So the protocol cannot be seen, and the "+
-				"connection was refused", q.server),
+			fmt.Sprintf("%s uses TLS for %s, and does not trust the CA of the test. So the protocol cannot be seen, and the "+
+				"connection was refused", q.who(), q.server),
 			"  if it is Kafka, let the program trust the file $HOPCHECK_CA_FILE",
 		}
 		if flag := Guess(q.server.Address, "").Flag(false); flag != "" {
@@ -173,11 +169,9 @@ func (q question) unserved(missed bool) {
 	}
 }
 
-// Saw judges a connection that a program without a filter has already made. Its protocol is only a guess. So a server
-// of this machine counts as foreign unless its port, a variable or a flag says what it is.
+// Saw judges a connection that a program without a filter has already made. Its protocol is only a guess.
 func (r *Run) Saw(to Address) {
 	q := r.question(Connection{To: to})
-	known := !to.Local() || q.server.Protocol != "" || q.among(q.Allow) || slices.ContainsFunc(q.inVariables(), q.is)
 	const stopped = "the program connects to %s, %s, so it was stopped. It may have read or written something there. %s"
 	switch {
 	case q.real.Local() && q.own():
@@ -186,7 +180,7 @@ func (r *Run) Saw(to Address) {
 			"KAFKA_BOOTSTRAP_SERVERS, or use a free port of localhost and --kafka-port"))
 	case q.ours() != "":
 		r.end(fmt.Sprintf(stopped, q.server, "which is not that of this test", "Let it take the address from a variable, or add --allow "+to.String()))
-	case known && q.passes() != "":
+	case q.allowed():
 		q.passed()
 	case !q.dispensable():
 		r.end(fmt.Sprintf(stopped, q.server, "outside the test", "Unless that is Kafka, you can add --allow "+to.String()))

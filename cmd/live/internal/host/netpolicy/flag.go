@@ -1,6 +1,8 @@
 package netpolicy
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -12,6 +14,19 @@ type Addresses []Address
 func (f *Addresses) Cover(server Address) bool {
 	return slices.ContainsFunc(*f, func(a Address) bool { return a.covers(server) })
 }
+
+// Files returns the paths among them that have a regular file or a folder.
+func (f *Addresses) Files() (paths []string) {
+	for _, a := range *f {
+		if info, err := os.Stat(a.Host); a.unix() && err == nil && (info.IsDir() || info.Mode().IsRegular()) {
+			paths = append(paths, a.Host)
+		}
+	}
+	return paths
+}
+
+// HasServer reports whether some of them are not [Addresses.Files].
+func (f *Addresses) HasServer() bool { return len(*f) > len(f.Files()) }
 
 func (f *Addresses) Type() string { return "stringArray" }
 
@@ -25,7 +40,11 @@ func (f *Addresses) Set(text string) error {
 }
 
 func (f *Addresses) Append(text string) error {
-	a, err := Parse(strings.TrimSpace(text))
+	if text = strings.TrimSpace(text); text == "." || strings.HasPrefix(text, "./") || strings.HasPrefix(text, "../") {
+		here, _ := os.Getwd() // without one, no relative path can be opened either
+		text = filepath.Join(here, text)
+	}
+	a, err := Parse(text)
 	if err == nil {
 		*f = append(*f, a)
 	}

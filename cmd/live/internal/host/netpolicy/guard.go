@@ -14,16 +14,13 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/model"
 )
 
 // Guard has the rules of one test, and what its runs have shown. It is safe for concurrent use, once its fields are set.
 type Guard struct {
-	// Allow are servers that the program may reach. Refuse are those that it can do without.
+	// Allow are servers that the program and the user's commands may reach. Refuse are those that they can do without.
 	Allow, Refuse Addresses
-	// OwnDatabase lets the program reach the servers that its variables name.
-	OwnDatabase bool
 	// Say prints a line. It returns before the connection goes on.
 	Say func(text string)
 	// Stop is called at each refusal that ends the test.
@@ -103,13 +100,7 @@ func (g *Guard) Mock(a Address) {
 	}
 	note(g, &g.outside, s.String())
 	note(g, &g.reached, s.String())
-	g.sayOnce("passed", s, "the program reaches %s, outside the test: it is taken for your mock", s)
-}
-
-// Unisolated prints once that a command runs without isolation, because it has a word such as sudo.
-func (g *Guard) Unisolated(who, word string) {
-	g.sayOnce("unisolated "+who, Server{}, "warning: %s runs without isolation, because it has %s. It can reach every server that "+
-		"its settings name, and the test does not see that", who, word)
+	g.sayOnce("passed", s, "the program reaches %s, outside the test: it is your mock", s)
 }
 
 // note adds values to one of the guard's lists, unless that has them.
@@ -153,21 +144,15 @@ func (g *Guard) protocolAt(a Address) string {
 	return g.protocols[a.Plain()]
 }
 
-func (g *Guard) servers() []Server {
+// InVariables returns the servers that the variables of this process name.
+func (g *Guard) InVariables() []Server {
 	g.variables.Do(func() { g.named = namedIn(os.Environ()) })
 	return g.named
 }
 
-func (g *Guard) inVariables() (all []Address) {
-	for _, s := range g.servers() {
-		all = append(all, s.Address)
-	}
-	return all
-}
-
 func (g *Guard) protocolInVariables(a Address) string {
-	for _, s := range g.servers() {
-		if s.Protocol != "" && (s.covers(a) || g.OwnDatabase && !a.Local() && g.resolvesTo(s.Address, a)) {
+	for _, s := range g.InVariables() {
+		if s.Protocol != "" && s.covers(a) {
 			return s.Protocol
 		}
 	}
@@ -244,29 +229,20 @@ func (q question) replaced() {
 	}
 }
 
-// forbidden asks Forbids, unless the address is one of this machine at which nothing listens.
-func (q question) forbidden() bool {
-	if q.Forbids == nil || q.Vacant {
-		return false
-	}
-	absent := q.real.Local() && !q.real.unix() && q.Stage != Passing && len(sockets.AtPort(os.Getpid(), q.real.Port)) == 0
-	return !absent && q.Forbids(q.server)
-}
+// forbidden asks Forbids, unless nothing listens there.
+func (q question) forbidden() bool { return q.Forbids != nil && !q.absent() && q.Forbids(q.server) }
 
-// OfSystem reports whether it is a socket by which libraries log, or look up users and names.
-func (s Server) OfSystem() bool { return s.Protocol == "" && systemSocket.MatchString(s.Host) }
+// who is what lines call the process that connects.
+func (q question) who() string { return cmp.Or(q.Who, "the program") }
 
 // passed prints a server outside the test.
 func (q question) passed() {
 	if q.server.OfSystem() {
 		return
 	}
-	text := fmt.Sprintf("%s reaches %s, outside the test: %s", cmp.Or(q.Who, "the program"), q.server, q.passes())
+	text := fmt.Sprintf("%s reaches %s, outside the test: you have allowed it", q.who(), q.server)
 	if q.Target != (Address{}) {
 		text += ". It uses the proxy " + q.real.String()
-	}
-	if flag := q.server.Flag(false); flag != "" && !q.Command && !q.OwnDatabase && !q.among(q.Allow) {
-		text += ". What it writes there stays, and is not judged. To replace that server, add " + flag
 	}
 	server := Server{q.server.Plain(), q.server.Protocol}.String()
 	if note(q.Guard, &q.outside, server); q.Who == "" {
@@ -284,14 +260,14 @@ func (q question) refused() {
 	case q.server.Protocol == "":
 		what += ", by a protocol that the test does not know"
 	}
-	lines := []string{"the program connects to " + what + ". That server is outside the test, so the connection was refused"}
-	if flag := q.server.Flag(false); flag != "" {
-		lines = append(lines, "  to give the program one of the test, add "+flag)
+	lines := []string{q.who() + " connects to " + what + ". That server is outside the test, so the connection was refused"}
+	flag, address := q.server.Flag(false), q.server.Address.String()
+	if flag != "" {
+		lines = append(lines, "  to use a server of the test instead, add "+flag)
 	}
 	if q.server.otherCatalog() {
 		lines = append(lines, "  "+Named(q.server.Protocol).Advice)
 	}
 	note(q.Guard, &q.Guard.refused, q.server)
-	q.end(append(lines, "  to let it reach the real one, add --allow "+q.server.Address.String(),
-		"  if it can do without, add --refuse "+q.server.Address.String())...)
+	q.end(append(lines, "  if the test may change that server, add --allow "+address, "  if it can do without, add --refuse "+address)...)
 }

@@ -93,7 +93,7 @@ func (s Server) Flag(ports bool) string {
 }
 
 // dispensable are servers that programs do without: metadata services of clouds, and collectors of traces and errors.
-// Unless they may pass, they are refused as by --refuse.
+// Unless they are allowed, they are refused as by --refuse.
 var dispensable = []Address{
 	{Host: "169.254.169.254"}, {Host: "169.254.170.2"}, {Host: "fd00:ec2::254"}, {Host: "metadata.google.internal"},
 	{"*", 4317}, {"*", 4318}, // OpenTelemetry

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"syscall"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 )
@@ -16,6 +17,9 @@ import (
 func (r *route) dial() error {
 	if r.server != nil {
 		return nil
+	}
+	if !r.MayDial {
+		return syscall.ECONNREFUSED
 	}
 	conn, err := dialAs(r.user, r.Real)
 	if err != nil {

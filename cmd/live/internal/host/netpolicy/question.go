@@ -3,9 +3,11 @@ package netpolicy
 import (
 	"cmp"
 	"net/netip"
+	"os"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
@@ -69,7 +71,8 @@ func (q question) ours() string {
 		return (web(protocol) || protocol == "" && q.Stage != Spoke) && slices.ContainsFunc(p.Hosts, q.is)
 	})
 	byProtocol := q.provided(func(p Provided) bool { return p.Protocol == protocol && protocol != HTTP })
-	return cmp.Or(byHost.Key, byProtocol.Key)
+	byPort := q.provided(func(p Provided) bool { return q.Stage == Spoke && web(protocol) && web(p.Protocol) && q.atUsual(p) })
+	return cmp.Or(byHost.Key, byProtocol.Key, byPort.Key)
 }
 
 // is reports whether a rule names the server, by any name that is known for it.
@@ -88,23 +91,28 @@ func (q question) among(rules []Address) bool {
 		q.Target == (Address{}) && (q.Named == "" || noIP == nil) && slices.ContainsFunc(rules, func(rule Address) bool { return q.resolvesTo(rule, q.real) })
 }
 
-// passes returns why the program may reach the real server, or "".
-func (q question) passes() string {
-	switch {
-	case q.among(q.Allow):
-		return "you have allowed it"
-	case q.Migrates && !(q.served() && q.server.Protocol == ""): // such a socket is that of a helper, like ssh-agent
-		return ""
-	case q.server.Protocol == socks && !q.Command: // it leads to servers that we do not see
-		return ""
-	case q.server.otherCatalog() && !q.Command: // it would outlive the objects of the run
-		return ""
-	case q.server.Local():
-		return "it is on this machine"
-	case q.Command:
-		return "it is for a command of yours"
-	case q.OwnDatabase && q.among(q.inVariables()):
-		return "a variable names it, and there is a --sink or --reset"
+// allowed reports whether the real server may get the connection.
+func (q question) allowed() bool { return q.among(q.Allow) || q.server.OfSystem() }
+
+// absent reports whether the address is one of this machine at which nothing listens.
+func (q question) absent() bool {
+	if q.real.unix() {
+		return q.Vacant
 	}
-	return ""
+	return q.server.Local() && q.Stage != Passing && len(sockets.AtPort(os.Getpid(), q.server.Port)) == 0
+}
+
+// onlyMisses reports whether the connection is to fail as it would without the test, which then goes on. A program may wait for a
+// server that it starts itself. A migration needs each of its servers, and a catalog of another kind is never served.
+func (q question) onlyMisses() bool { return !q.Migrates && !q.server.otherCatalog() && q.absent() }
+
+// awaitsGreeting reports whether a Unix socket may be that of a database which the test replaces. Only the greeting of its server
+// can show that. The server gets no byte.
+func (q question) awaitsGreeting() bool {
+	return q.Stage == Silent && q.served() && q.greeter().Key != ""
+}
+
+// greeter returns a server of the test that speaks first.
+func (q question) greeter() Provided {
+	return q.provided(func(p Provided) bool { return Named(p.Protocol).Greets })
 }

@@ -55,6 +55,15 @@ func (r *Router) Close() error {
 	return r.guard.Close()
 }
 
+// call calls a method of [remote], and reports whether the guard has answered. If not, the run is over.
+func (r *Router) call(method string, argument, result any) bool {
+	r.once.Do(func() { r.guard, _ = rpc.Dial("unix", r.Guard) })
+	return r.guard != nil && r.guard.Call("Run."+method, argument, result) == nil
+}
+
+// End ends the test as a refused connection does, with some lines that say why.
+func (r *Router) End(why ...string) { r.call("End", why, new(bool)) }
+
 // route is one connection on its way.
 type route struct {
 	*Router
@@ -69,13 +78,12 @@ type route struct {
 
 // ask gets the decision for a stage. Without the guard, the run is over, and nothing passes.
 func (r *route) ask(stage Stage) Action {
-	r.once.Do(func() { r.guard, _ = rpc.Dial("unix", r.Guard) })
 	if stage == Absent || stage == Empty {
 		r.checked.Store(r.To, true)
 	}
 	_, r.Checked = r.checked.Load(r.To)
 	var d Decision
-	if r.Stage = stage; r.guard == nil || r.guard.Call("Run.Decide", r.Connection, &d) != nil {
+	if r.Stage = stage; !r.call("Decide", r.Connection, &d) {
 		d = Decision{Do: Refuse}
 	}
 	r.Decision = d

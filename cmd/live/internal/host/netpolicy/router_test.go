@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/trust"
 )
 
@@ -101,22 +102,58 @@ func TestAllowedKafkaWithTLS(t *testing.T) {
 func TestMockWithItsOwnCA(t *testing.T) {
 	mock := httptest.NewTLSServer(http.NotFoundHandler())
 	defer mock.Close()
-	r, said := newRun(t)
-	var repeats atomic.Int64
-	r.Repeat = func() { repeats.Add(1) }
-	router := serveRun(t, r)()
-	for try, want := range []bool{false, true} {
+	at := mock.Listener.Addr().String()
+	for _, isAllowed := range []bool{false, true} {
+		r, said := newRun(t)
+		if isAllowed {
+			r.Allow = Addresses{address(t, at)}
+		}
 		result := make(chan error, 1)
-		connect(t, router, mock.Listener.Addr(), func(conn net.Conn) {
+		connect(t, serveRun(t, r)(), mock.Listener.Addr(), func(conn net.Conn) {
 			roots := mock.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs
 			result <- tls.Client(conn, &tls.Config{RootCAs: roots, ServerName: "example.com"}).Handshake()
 		})
-		if err := <-result; (err == nil) != want || repeats.Load() != 1 || r.Err() != nil {
-			t.Errorf("try %d: %v, %d repeats, %v", try, err, repeats.Load(), r.Err())
+		err := <-result
+		if (err == nil) != isAllowed || strings.Contains(said.String(), "reaches HTTP at "+at) != isAllowed ||
+			strings.Contains(fmt.Sprint(r.Err()), "--allow ") == isAllowed {
+			t.Errorf("allowed %t: %v, %v, and it printed %q", isAllowed, err, r.Err(), said)
 		}
 	}
-	if !strings.Contains(said.String(), "reaches HTTP at "+mock.Listener.Addr().String()) {
-		t.Errorf("it printed %q", said)
+}
+
+// TestServerOfThisMachine has the user's Redis on 127.0.0.1. Without --allow it gets no connection, not even from a command.
+func TestServerOfThisMachine(t *testing.T) {
+	for _, who := range []string{"", "the command of --sink"} {
+		for _, isAllowed := range []bool{false, true} {
+			l := listen(t)
+			var connections atomic.Int64
+			go sockets.Accept(l, func(net.Conn) { connections.Add(1) })
+			r, _ := newRun(t)
+			if isAllowed {
+				r.Allow = Addresses{address(t, l.Addr().String())}
+			}
+			router := serveRun(t, r)()
+			router.Who, router.Command = who, who != ""
+			connect(t, router, l.Addr(), func(conn net.Conn) {
+				fmt.Fprint(conn, "*1\r\n$4\r\nPING\r\n")
+				_, _ = io.Copy(io.Discard, conn)
+			})
+			refusal := fmt.Sprint(r.Err())
+			if isRefused := strings.Contains(refusal, "--redis") && strings.Contains(refusal, "--allow "+l.Addr().String()); isRefused == isAllowed ||
+				connections.Load() > 0 != isAllowed {
+				t.Errorf("%q, allowed %t: %d connections, %s", who, isAllowed, connections.Load(), refusal)
+			}
+			_ = l.Close()
+		}
+	}
+}
+
+// TestPortWithoutListener wants no attempt to connect there, because Docker can publish a port by its firewall alone.
+func TestPortWithoutListener(t *testing.T) {
+	r, _ := newRun(t)
+	d := r.Decide(Connection{To: address(t, "127.0.0.1:4"), Stage: Spoke, Protocol: Redis}) // no service has this port
+	if err := (&route{Decision: d}).dial(); d.MayDial || err != syscall.ECONNREFUSED || r.Err() != nil {
+		t.Errorf("%+v, %v, %v", d, err, r.Err())
 	}
 }
 

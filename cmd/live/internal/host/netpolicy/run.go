@@ -29,10 +29,7 @@ type Run struct {
 	Listens func(Address) bool
 	// Retries says that the run is repeated with more ways to trust our CA, if the program refuses that.
 	Retries bool
-	// Repeat ends the run and starts it again. It is nil if that is not possible.
-	Repeat func()
-	// Migrates says that the run is that of --migrate. It reaches a real server only if the user has allowed that, and
-	// the test has no server of that kind.
+	// Migrates says that the run is that of --migrate. It reaches an allowed server only if the test has none of that kind.
 	Migrates bool
 }
 
@@ -54,8 +51,13 @@ func (r *Run) Serve(socket string) (end func(), err error) {
 	return func() { _ = l.Close() }, nil
 }
 
-// remote has the method that routers call.
+// remote has the methods that routers call.
 type remote struct{ run *Run }
+
+func (r remote) End(why []string, _ *bool) error {
+	r.run.end(why...)
+	return nil
+}
 
 func (r remote) Decide(c Connection, d *Decision) error {
 	*d = r.run.Decide(c)
@@ -116,6 +118,8 @@ type Decision struct {
 	Do Action
 	// Key is the server of the test. With Pass, it gets the connection if the real one does not accept.
 	Key string
-	// Real is the address to dial.
-	Real Address
+	// Real is the address to dial. Unless MayDial is set, Pass only lets the connection fail as if nothing listened there. A
+	// firewall can lead such a port elsewhere, as Docker's does.
+	Real    Address
+	MayDial bool
 }

@@ -7,15 +7,17 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
 // engine is the protocol by which a program starts containers.
 const engine = "Docker's API"
 
 var (
-	// systemSocket fits the sockets by which libraries log, and look up users and names. They are judged like all others,
-	// but are not worth a line.
-	systemSocket = regexp.MustCompile(`^/dev/log$|^(/var)?/run/(systemd|dbus|nscd|nslcd|user/\d+/bus|avahi-daemon)\b|^/var/(db/nscd|lib/sss)/|^@?/tmp/\.X11-unix/`)
+	// systemSocket fits the sockets by which libraries log, and look up users and names. They pass without a line.
+	systemSocket = regexp.MustCompile(`^/dev/log$|^(/var)?/run/(systemd/(journal|resolve|userdb)|nscd|nslcd|avahi-daemon)/|^/var/(db/nscd|lib/sss)/`)
+	// desktopSocket fits D-Bus and X11. Libraries try them, and do without.
+	desktopSocket = regexp.MustCompile(`^(/var)?/run/(dbus/|user/\d+/bus$)|^@?/tmp/\.X11-unix/`)
 	// nameCache fits the socket of nscd, which would look up host names outside of the run's own network.
 	nameCache = regexp.MustCompile(`^(/var)?/(run|db)/nscd/socket$`)
 	// toEngine fits the first request of a client of Docker or Podman.
@@ -23,6 +25,9 @@ var (
 	// engineSocket is for the other clients: that of containerd, and those that begin with a request such as GET /version.
 	engineSocket = regexp.MustCompile(`/(docker|podman|containerd)\.sock$`)
 )
+
+// OfSystem reports whether it is a socket by which libraries log, or look up users and names.
+func (s Server) OfSystem() bool { return s.Protocol == "" && systemSocket.MatchString(s.Host) }
 
 // atUnixSocket has the rules that only a Unix socket has. It returns false if the rules for all addresses decide.
 func (q question) atUnixSocket() (_ Action, decided bool) {
@@ -40,9 +45,9 @@ func (q question) atUnixSocket() (_ Action, decided bool) {
 	case dialed && q.Vacant && !q.standsIn():
 		q.missVacant()
 		return Leave, true
-	case !q.Vacant && (q.Protocol == engine || engineSocket.MatchString(path)) && !q.Command && !q.among(q.Allow):
-		q.end(fmt.Sprintf("the program connects to %s, and was refused: the test cannot see what a container reaches. If the program "+
-			"runs in a container, add --isolation none. If it only uses containers, add --allow %[1]s", path))
+	case !q.Vacant && (q.Protocol == engine || engineSocket.MatchString(path)) && !q.among(q.Allow):
+		q.end(fmt.Sprintf("%s connects to %s, and was refused: the test cannot see what a container reaches. If the program "+
+			"runs in a container, see: %s. If it only uses containers, add --allow %[2]s", q.who(), path, manual.Command("docs/guides/containers.md")))
 		return Refuse, true
 	}
 	return Refuse, false

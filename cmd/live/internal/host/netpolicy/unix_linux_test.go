@@ -141,12 +141,13 @@ func TestDatabaseAtAnySocket(t *testing.T) {
 					line := server + " is replaced"
 					if !provided {
 						want, line = "the user", who+" reaches "+server
-					}
-					if !provided && s.Migrates {
-						if got := s.say(path, c.first); got != "" || heard() != "" || !strings.Contains(fmt.Sprint(s.Err()), server) {
-							t.Errorf("got %q and %v", got, s.Err())
+						if c.greeting == "" { // otherwise the refusal takes 5 s
+							if got := s.say(path, c.first); got != "" || !strings.Contains(fmt.Sprint(s.Err()), server) {
+								t.Errorf("got %q and %v", got, s.Err())
+							}
 						}
-						return
+						s.Forget()
+						s.Allow = Addresses{{Host: path}}
 					}
 					first, second := s.say(path, c.first), s.say(path, c.first)
 					if got := heard(); first != want || second != want || provided && got != "" || !provided && got != c.first+c.first {
@@ -172,6 +173,11 @@ func TestHelpersAtSockets(t *testing.T) {
 		} {
 			path := s.dir + "/" + name
 			heard := s.own(path, c.greeting)
+			s.Forget()
+			if got := s.say(path, c.first); got != "" || !strings.Contains(fmt.Sprint(s.Err()), "--allow "+path+"\n") {
+				t.Errorf("without --allow, %s at %s has got %q and %v", who, name, got, s.Err())
+			}
+			s.Allow = Addresses{{Host: path}}
 			if got := s.say(path, c.first); got != c.greeting+"the user" || heard() != c.first || !strings.Contains(s.said.String(), who+" reaches "+path+",") {
 				t.Errorf("%s at %s has got %q and %v:\n%s", who, name, got, s.Err(), s.said)
 			}
@@ -205,10 +211,10 @@ func TestRulesFollowLinks(t *testing.T) {
 }
 
 func TestContainerEngine(t *testing.T) {
-	for first, refused := range map[string]bool{httpGet: false, "HEAD /_ping HTTP/1.1\r\n\r\n": true, "POST /v1.43/containers/create HTTP/1.1\r\n\r\n": true} {
+	for first, isEngine := range map[string]bool{httpGet: false, "HEAD /_ping HTTP/1.1\r\n\r\n": true, "POST /v1.43/containers/create HTTP/1.1\r\n\r\n": true} {
 		s := newSocketRun(t)
 		heard := s.own(s.dir+"/engine", "")
-		if s.say(s.dir+"/engine", first); heard() == "" != refused || strings.Contains(fmt.Sprint(s.Err()), "container") != refused {
+		if s.say(s.dir+"/engine", first); heard() != "" || s.Err() == nil || strings.Contains(fmt.Sprint(s.Err()), "container") != isEngine {
 			t.Errorf("%q: %v", first, s.Err())
 		}
 	}

@@ -35,18 +35,19 @@ type reply struct {
 	flags uint32
 }
 
-// connects answers the calls of connect that one filter reports.
+// connects answers the calls that one filter reports.
 type connects struct {
-	file    syscall.RawConn
-	network Network
-	admit   Admit
-	detours detours
-	ours    sync.Map // the inodes of sockets that are connected to this process
+	file      syscall.RawConn
+	network   Network
+	admit     Admit
+	mayChange func(Change) bool // may be nil
+	detours   detours
+	ours      sync.Map // the inodes of sockets that are connected to this process
 }
 
 // answer serves a filter until its file is closed, or no process has it any more.
-func answer(notifications *os.File, in Network, admit Admit, creates func(string)) {
-	c := &connects{network: in, admit: admit, detours: detours{listeners: make(map[place]listener)}}
+func answer(notifications *os.File, in Network, admit Admit, mayChange func(Change) bool) {
+	c := &connects{network: in, admit: admit, mayChange: mayChange, detours: detours{listeners: make(map[place]listener)}}
 	defer c.detours.close()
 	c.file, _ = notifications.SyscallConn() // it fails only for nil
 	for c.await() {
@@ -57,8 +58,8 @@ func answer(notifications *os.File, in Network, admit Admit, creates func(string
 		go func() {
 			r := reply{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}
 			if n.call != unix.SYS_CONNECT {
-				if path := created(n); path != "" && creates != nil && c.waits(n) {
-					creates(path)
+				if c.mayChange != nil && !c.allowsChanges(n) {
+					r = reply{id: n.id, errno: -int32(unix.EACCES)}
 				}
 			} else if errno, decided := c.decide(n); decided {
 				r = reply{id: n.id, errno: -int32(errno)}

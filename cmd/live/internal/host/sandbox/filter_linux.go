@@ -68,8 +68,8 @@ func install() (*os.File, error) {
 	return os.NewFile(fd, "notifications"), err
 }
 
-// filter returns a BPF program that reports each connect, and each open that may create a file. Two other ways to connect fail
-// as on a system without them, so clients do without: io_uring, and sending with TCP Fast Open.
+// filter returns a BPF program that reports each connect, and each call that may change a file. Other ways to do these fail as on a
+// system without them, so programs do without: io_uring, openat2, and sending with TCP Fast Open.
 func filter(arch uint32) []unix.SockFilter {
 	const number, architecture, arguments = 0, 4, 16 // offsets in seccomp_data
 	load := func(offset uint32) unix.SockFilter {
@@ -87,14 +87,19 @@ func filter(arch uint32) []unix.SockFilter {
 		load(number),
 		unless(unix.BPF_JEQ, unix.SYS_CONNECT, 1), result(unix.SECCOMP_RET_USER_NOTIF),
 		unless(unix.BPF_JEQ, unix.SYS_IO_URING_SETUP, 1), result(unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)),
+		unless(unix.BPF_JEQ, unix.SYS_OPENAT2, 1), result(unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)),
 	}
 	for _, send := range []struct{ call, flags uint32 }{{unix.SYS_SENDTO, 3}, {unix.SYS_SENDMSG, 2}} {
 		code = append(code, unless(unix.BPF_JEQ, send.call, 4), load(arguments+8*send.flags),
 			unless(unix.BPF_JSET, unix.MSG_FASTOPEN, 1), result(unix.SECCOMP_RET_ERRNO|uint32(unix.EOPNOTSUPP)), allow)
 	}
-	for _, open := range opens() {
-		code = append(code, unless(unix.BPF_JEQ, open.call, 4), load(arguments+8*(open.path+1)),
-			unless(unix.BPF_JSET, unix.O_CREAT, 1), result(unix.SECCOMP_RET_USER_NOTIF), allow)
+	for call, paths := range fileCalls {
+		if paths[0].does&opens == 0 {
+			code = append(code, unless(unix.BPF_JEQ, call, 1), result(unix.SECCOMP_RET_USER_NOTIF))
+			continue
+		}
+		code = append(code, unless(unix.BPF_JEQ, call, 4), load(arguments+8*uint32(paths[0].path+1)),
+			unless(unix.BPF_JSET, writeFlags, 1), result(unix.SECCOMP_RET_USER_NOTIF), allow)
 	}
 	// Programs of 32 bits have other numbers for their calls, and pass.
 	code = append([]unix.SockFilter{load(architecture), unless(unix.BPF_JEQ, arch, uint8(len(code)))}, code...)

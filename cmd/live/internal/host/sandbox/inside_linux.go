@@ -23,6 +23,7 @@ var hasNetwork bool
 // keepNetwork is the program of a [Keeper] with a network.
 func keepNetwork(path string, ipv6 bool) error {
 	hasNetwork = true
+	defer os.RemoveAll(Network(path).layersDir()) // only a keeper has the rights for all of it
 	if err := interfaces(ipv6); err != nil {
 		return fmt.Errorf("setting up a network namespace: %w", err)
 	}
@@ -141,6 +142,12 @@ func (f *family) serveRequest(conn *net.UnixConn) {
 		made, err = net.ListenPacket("udp", r.Address)
 	case "dial":
 		made, err = net.Dial("tcp", r.Address)
+	case "cover":
+		covered, err := Network(r.Address).cover(r.Layers)
+		result := responseTo(err)
+		result.Covered = covered
+		respond(conn, nil, result)
+		return
 	case "start":
 		if r.Command.Stdout, r.Command.Stderr = files[0], files[1]; len(files) > 2 {
 			r.Command.Stdin = files[2]

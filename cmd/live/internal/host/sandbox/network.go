@@ -20,8 +20,9 @@ type Network string
 // request asks a keeper for one thing. For "start", the files are the output and the error output of the program, and
 // its input if it has one.
 type request struct {
-	Op      string // "listen", "listen udp", "dial" or "start". "orphans" may follow that
+	Op      string // "listen", "listen udp", "dial", "cover" or "start". "orphans" may follow that
 	Address string
+	Layers  Layers
 	Command Command
 	// Filtered asks for a filter, whose file comes with the response.
 	Filtered bool
@@ -29,9 +30,10 @@ type request struct {
 
 // response follows the files that a keeper sends. A program that has started gets a second one, when it has ended.
 type response struct {
-	Pid   int
-	Errno syscall.Errno
-	Err   string
+	Pid     int
+	Covered []string
+	Errno   syscall.Errno
+	Err     string
 }
 
 func responseTo(err error) (r response) {

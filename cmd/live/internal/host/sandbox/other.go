@@ -21,5 +21,5 @@ func AdoptOrphans() {}
 
 func probe(Network) error                                { return errNeedsLinux }
 func startFiltered(*exec.Cmd, []Mount) (*os.File, error) { return nil, errNeedsLinux }
-func answer(*os.File, Network, Admit, func(string))      {}
+func answer(*os.File, Network, Admit, func(Change) bool) {}
 func takenOutside(int) bool                              { return false }

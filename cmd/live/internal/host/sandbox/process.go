@@ -22,8 +22,8 @@ type Command struct {
 	Stdin *os.File `json:"-"`
 	// Mounts need a [Network] and a filter. Only this program and its children see them.
 	Mounts []Mount
-	// Creates, if set, gets the absolute path of each file that a program with a filter opens with O_CREAT, while it waits.
-	Creates func(path string) `json:"-"`
+	// MayChange, if set, decides each change of a file by a program with a filter, while that waits. Several calls may go on at once.
+	MayChange func(Change) bool `json:"-"`
 	// Group is the process group that it joins. 0 gives it a new one.
 	Group int
 	// Parent is from [KeepPrograms], or nil. It starts a program in the network of this machine, instead of this process.
@@ -50,6 +50,18 @@ type Destination struct {
 	// User is set with Path, if the program runs as another user than this process.
 	User *sockets.User
 	// Err says why the address could not be read. The connection then fails, whatever the answer is.
+	Err error
+}
+
+// Change is what a program is about to do at a path. That is absolute, and has no links but the one that is changed itself.
+type Change struct {
+	Path string
+	// Creates says that it makes a file if there is none. Alters says that it changes, removes or moves what is there.
+	Creates, Alters bool
+	// Moves says that it gives another name to what is there. The next change has that name, and this one as From.
+	Moves bool
+	From  string
+	// Err says why the path could not be read.
 	Err error
 }
 
@@ -84,7 +96,7 @@ func (n Network) Start(c Command, admit Admit) (*Process, error) {
 	p, notifications, err := start(c, admit != nil)
 	if err == nil && notifications != nil {
 		p.closers = append(p.closers, notifications.Close)
-		go answer(notifications, n, admit, c.Creates)
+		go answer(notifications, n, admit, c.MayChange)
 	}
 	return p, err
 }

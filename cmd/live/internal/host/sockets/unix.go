@@ -87,12 +87,15 @@ func Stream(pid int, inode string) bool {
 func BoundBy(pid int, processes func() []string, name string) bool {
 	var same Listeners
 	relative := make(map[string]string) // by inode
-	real, _ := filepath.EvalSymlinks(name)
+	real, unseen := filepath.EvalSymlinks(name)
+	if unseen != nil { // it may be in a layer that only those processes have
+		real = name
+	}
 	for _, s := range unixSockets(pid) {
 		switch {
 		case abstract(name) && s.name == listedName(name):
 			same = append(same, s.inode)
-		case real == "" || filepath.Base(s.name) != filepath.Base(real):
+		case filepath.Base(s.name) != filepath.Base(real):
 		case !filepath.IsAbs(s.name):
 			relative[s.inode] = s.name
 		case Same(s.name, real):
@@ -101,7 +104,7 @@ func BoundBy(pid int, processes func() []string, name string) bool {
 	}
 	return len(same)+len(relative) > 0 && slices.ContainsFunc(processes(), func(process string) bool {
 		return slices.ContainsFunc(inodes([]string{process}), func(inode string) bool {
-			return slices.Contains(same, inode) || relative[inode] != "" && Same("/proc/"+process+"/cwd/"+relative[inode], real)
+			return slices.Contains(same, inode) || relative[inode] != "" && Same("/proc/"+process+"/cwd/"+relative[inode], "/proc/"+process+"/root"+real)
 		})
 	})
 }

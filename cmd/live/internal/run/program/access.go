@@ -9,6 +9,7 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/failures"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
@@ -24,6 +25,7 @@ type access struct {
 	Command
 	env    sim.Env
 	router *netpolicy.Router
+	files  *disk.Guard
 	shell  bool
 	// onlyReads keeps it from creating topics by asking for them.
 	onlyReads bool
@@ -36,7 +38,7 @@ type access struct {
 
 // newAccess returns one without listeners. shell says that it is for a [Shell].
 func (c Command) newAccess(env sim.Env, shell bool) *access {
-	return &access{Command: c, env: env, shell: shell, router: &netpolicy.Router{
+	a := &access{Command: c, env: env, shell: shell, router: &netpolicy.Router{
 		Guard: c.Guard, Network: c.Network, Command: shell, Servers: make(map[string]func(net.Conn)),
 		TLS: c.Trust.Server,
 		Distrusts: func(key string) {
@@ -47,6 +49,11 @@ func (c Command) newAccess(env sim.Env, shell bool) *access {
 			}
 		},
 	}}
+	a.files = &disk.Guard{
+		Files: c.Files, Who: "the program", HasVolumes: c.Isolation == sandbox.OwnNetwork, Stop: a.router.End,
+		Fail: func(err error) { a.failed.Add("the list of files that the program creates", err) },
+	}
+	return a
 }
 
 // open listens for a program, and returns the arguments and variables with which it finds the listeners.
@@ -97,7 +104,7 @@ func (a *access) keep(l net.Listener) {
 
 // start starts a program in the process group of this process. It follows open.
 func (a *access) start(c sandbox.Command) (_ *sandbox.Process, err error) {
-	if a.Volumes.Paths != nil && a.Network != "" { // a command with sudo runs outside
+	if a.Volumes.Paths != nil {
 		if c.Mounts, err = a.Volumes.Mounts(a.replica()); err != nil {
 			return nil, err
 		}
@@ -105,6 +112,7 @@ func (a *access) start(c sandbox.Command) (_ *sandbox.Process, err error) {
 	if c.Group = syscall.Getpgrp(); a.Isolation == "" || a.Isolation == sandbox.None {
 		return a.Network.Start(c, nil)
 	}
+	c.MayChange = a.files.MayChange
 	return a.Network.Start(c, func(to sandbox.Destination) sandbox.Answer {
 		if a.closed(to.IP.String()) {
 			return sandbox.Answer{Errno: syscall.ECONNREFUSED}

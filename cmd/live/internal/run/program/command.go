@@ -25,8 +25,8 @@ type Command struct {
 	State string `json:"state"`
 	// Volumes are its own folders at other paths.
 	Volumes disk.Volumes `json:"volumes,omitzero"`
-	// Created gets the files that it creates, if it is isolated.
-	Created disk.Journal `json:"created,omitzero"`
+	// Files says where it may write, if it is isolated.
+	Files disk.Files `json:"created,omitzero"`
 	// Test says that the program is the binary of a Go test that calls [sim.CheckHop]. It reaches its servers by
 	// any address. Dir is the folder of its package. For another program, it is an absolute path or "".
 	Test bool   `json:"test,omitempty"`
@@ -123,7 +123,7 @@ func (c Command) startAndWait(ctx context.Context) error {
 		sandbox.AdoptOrphans()
 	}
 	p, err := a.start(sandbox.Command{
-		Args: args, Env: own, Dir: c.Dir, Creates: c.Created.Writer(EndLife),
+		Args: args, Env: own, Dir: c.Dir,
 		Stdout: os.Stderr, Stderr: os.Stderr, // the log of this process
 	})
 	if machineIsFull(err) {

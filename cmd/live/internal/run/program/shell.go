@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"slices"
 	"strconv"
 	"sync"
@@ -39,16 +38,11 @@ type Shell struct {
 	lastLogged      []byte
 }
 
-// changesUser fits a command that cannot work under a filter, because it needs a program with the setuid bit.
-var changesUser = regexp.MustCompile(`(^|[\s;|&(/])(sudo|doas)\s`)
-
 // ShellConfig describes a [Shell].
 type ShellConfig struct {
 	Command string
 	// Who is what lines call it, such as "the command of --sink".
 	Who string
-	// Unisolated gets the word, such as sudo, for which it runs without isolation.
-	Unisolated func(who, word string)
 	// Parent returns the keeper that ends its children, if it runs in the network of this machine.
 	Parent func() (*sandbox.Keeper, error)
 	// Topics and Objects are the prefixes of the run.
@@ -57,7 +51,7 @@ type ShellConfig struct {
 	Env, Own []string
 	// Writes lets it create a topic by asking for it, as a program can.
 	Writes bool
-	// Confined keeps it from servers outside the test, as a program is.
+	// Confined replaces the addresses in its text, as in the arguments of a program.
 	Confined bool
 	// Started gets the process that has the command's sockets below it, and Calls each call to a server. Both may be nil.
 	Started func(pid int)
@@ -90,12 +84,9 @@ func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 	for i, f := range c.Fronts {
 		c.Fronts[i].Server = cmp.Or(f.Unwatched, f.Server)
 	}
-	if found := changesUser.FindStringSubmatch(with.Command); found != nil && !with.Confined && c.Isolation != sandbox.None {
-		with.Unisolated(with.Who, found[2])
-		c.Isolation, c.Network = sandbox.None, ""
-	}
 	s := &Shell{access: c.newAccess(env, true), started: with.Started, who: with.Who, killed: with.Killed, log: with.Log}
-	s.onlyReads, s.router.Command, s.router.Who = !with.Writes, !with.Confined, with.Who
+	s.onlyReads, s.router.Command = !with.Writes, !with.Confined
+	s.router.Who, s.files.Who = with.Who, with.Who
 	if c.Network == "" {
 		if s.parent, err = with.Parent(); err != nil {
 			return nil, fmt.Errorf("preparing %s: %w", with.Who, err)

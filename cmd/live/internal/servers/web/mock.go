@@ -15,8 +15,6 @@ import (
 // mock passes requests on to a server of the user. If that gives no whole response, the run has failed.
 type mock struct {
 	url *url.URL
-	// isNeeded says that the user has named it, or that it has answered. Otherwise it may be a service that the program does without.
-	isNeeded atomic.Bool
 	// hasWorked says that it has given a status below 500, and hasFailed one from 500 on. hasRecovered says that it has worked after
 	// that, so such errors are a part of what it imitates.
 	hasWorked, hasFailed, hasRecovered atomic.Bool
@@ -55,14 +53,12 @@ func (m *mock) seeStatus(r *http.Response) {
 }
 
 // forward returns the handler for a mock. Each request has a new connection, so that none is sent twice.
-func forward(to *url.URL, isNamed bool) http.Handler {
+func forward(to *url.URL) http.Handler {
 	m := &mock{url: to}
-	m.isNeeded.Store(isNamed)
 	return &httputil.ReverseProxy{
 		Rewrite:   func(r *httputil.ProxyRequest) { r.SetURL(to) },
 		Transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true},
 		ModifyResponse: func(r *http.Response) error {
-			m.isNeeded.Store(true)
 			m.seeStatus(r)
 			if r.StatusCode != http.StatusSwitchingProtocols { // that body is the connection
 				r.Body = watchedBody{r.Body, func(err error) { m.failed(r.Request, err) }}
@@ -78,7 +74,7 @@ func forward(to *url.URL, isNamed bool) http.Handler {
 
 func (m *mock) failed(r *http.Request, err error) {
 	programHasLeft := r.Context().Err() != nil
-	if m.isNeeded.Load() && !programHasLeft {
+	if !programHasLeft {
 		failures.Report(r.Context(), "the mock at "+m.url.Host, err)
 	}
 }

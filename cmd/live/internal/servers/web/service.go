@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -74,7 +73,7 @@ func Parse(text string) (s Service, err error) {
 		return s, nil
 	case strings.Contains(what, "://"):
 		s.Mock, err = parseURL(what)
-		s.Handler = forward(s.Mock, true)
+		s.Handler = forward(s.Mock)
 	default:
 		s.Handler, err = load(what)
 	}
@@ -96,23 +95,4 @@ func parseURL(text string) (*url.URL, error) {
 		return nil, fmt.Errorf("%s is no port", u.Port())
 	}
 	return u, nil
-}
-
-// noService matches the names of variables whose URLs are for tools, or for servers that a run has by other means.
-var noService = regexp.MustCompile(`(?i)proxy|registry|mirror|index_url|^aws_endpoint|s3|minio|otel|grpc|^hopcheck`)
-
-// WithMocks adds a service for each variable with an HTTP URL of this machine, unless it is named already.
-func WithMocks(named []Service, environ []string) []Service {
-	all := slices.Clone(named)
-	for _, v := range environ {
-		name, value, _ := strings.Cut(v, "=")
-		u, err := url.Parse(value)
-		if err != nil || u.Scheme != "http" || !Local(u.Hostname()) || u.Port() == "" || noService.MatchString(name) ||
-			slices.ContainsFunc(named, func(s Service) bool { return s.Variable == name || s.Serves(u) }) {
-			continue
-		}
-		mock := &url.URL{Scheme: u.Scheme, Host: u.Host}
-		all = append(all, Service{Variable: name, Mock: mock, Handler: checkingTokens(forward(mock, false))})
-	}
-	return all
 }

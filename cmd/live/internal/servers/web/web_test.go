@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -75,18 +74,6 @@ func TestAddresses(t *testing.T) {
 		if s, err := Parse(text); (err != nil) != (want == "") || err == nil && s.Name() != want {
 			t.Errorf("%q: got %q and %v, want %q", text, s.Name(), err, want)
 		}
-	}
-}
-
-func TestWithMocks(t *testing.T) {
-	var got []string
-	for _, s := range WithMocks([]Service{{Variable: "A"}, {Host: "localhost", Port: "2"}}, []string{
-		"A=http://localhost:1", "B=http://127.0.0.1:2", "C=http://localhost:3/v1", "D=http://far.invalid:4", "GOPROXY=http://localhost:5",
-	}) {
-		got = append(got, s.Name())
-	}
-	if want := []string{"A", "localhost:2", "C"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
