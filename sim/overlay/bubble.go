@@ -29,6 +29,7 @@ type bubble interface {
 	Ends(f func(owner uint64, code int, panicked any))
 	Prints(f func(owner uint64, text []byte))
 	Hosts(f func(owner uint64) string)
+	MayChange(f func(owner uint64, path string) bool)
 	Signals(f func(owner uint64, c chan<- os.Signal, on bool))
 }
 
@@ -120,6 +121,9 @@ func Prints(f func(process uint64, text []byte)) { changedGo.Prints(f) }
 // Hosts sets the function that gives a process its name for os.Hostname and HOSTNAME. Goroutines of no process ask
 // for 0. With "", the name is that of the machine.
 func Hosts(f func(process uint64) string) { changedGo.Hosts(f) }
+
+// MayChange sets the function that is asked before a process writes, removes or renames a file by package os.
+func MayChange(f func(process uint64, path string) bool) { changedGo.MayChange(f) }
 
 // Signals sets the function that is called when a process calls signal.Notify for SIGTERM, or signal.Stop. The
 // process gets no other signal.

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/shard"
@@ -44,8 +45,9 @@ func mustSaveShard(folder string, r shard.Result) {
 	}
 }
 
-// beforeExit corrects the saved results by the exit status of this process.
+// beforeExit removes the files of the programs, and corrects the saved results by the exit status of this process.
 func beforeExit(status int) {
+	run.RemoveCreatedFiles()
 	for _, test := range heldTests { // it has not ended, so it has called os.Exit, as log.Fatal does
 		test.withdraw(printer{test.t})
 	}

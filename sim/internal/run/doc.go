@@ -15,7 +15,8 @@
 // when. idle.go: a shortcut for heartbeats and empty fetches. strike.go: faults, with deploy.go, down.go, forget.go and outside.go. feed.go: the input. rest.go and last.go:
 // when a run is over. audit.go: what is read at the end.
 //
-// Processes: supervisor.go starts and ends them. signal.go and print.go are their SIGTERM and their output.
+// Processes: supervisor.go starts and ends them. signal.go and print.go are their SIGTERM and their output, and
+// files.go keeps them from the user's files.
 // network.go and network_route.go say where their connections lead, and services.go runs their databases.
 //
 // Brokers: correct*.go and groups.go make kfake answer as Apache Kafka does. login.go, topics.go and kfake_*.go adapt

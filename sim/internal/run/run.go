@@ -231,6 +231,7 @@ func (r *run) startServers(s schedule.Schedule) error {
 	overlay.Prints(r.prints)
 	overlay.AtExit(r.atExit)
 	overlay.Hosts(r.host)
+	overlay.MayChange(r.mayChange)
 	overlay.Signals(r.relay)
 	emptyPool()
 	ports := make([]int, w.Brokers)

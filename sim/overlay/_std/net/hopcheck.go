@@ -60,6 +60,9 @@ func (*Resolver) Stacks(owner uint64, pcs []uintptr, f func(id, parent uint64, t
 // Hosts is overlay.Hosts.
 func (*Resolver) Hosts(f func(owner uint64) string) { setHostOf(f) }
 
+// MayChange is overlay.MayChange.
+func (*Resolver) MayChange(f func(owner uint64, path string) bool) { setMayChange(f) }
+
 var signals func(owner uint64, c chan<- os.Signal, on bool)
 
 // Signals is overlay.Signals.
@@ -98,6 +101,9 @@ func bubbleOwner() uint64
 
 //go:linkname setBubbleOwner runtime.setBubbleOwner
 func setBubbleOwner(owner uint64)
+
+//go:linkname setMayChange os.setMayChange
+func setMayChange(f func(owner uint64, path string) bool)
 
 //go:linkname setHostOf os.setHostOf
 func setHostOf(f func(owner uint64) string)
