@@ -36,6 +36,7 @@ var releases = []release{
 	{name: "83f92f2b", schedules: 2, histories: 2, exact: true},
 	{name: "edbc4de2", schedules: 1, histories: 1, exact: true},
 	{name: "a46f9e86", schedules: 1, histories: 1, exact: true},
+	{name: "7250cf1a", schedules: 1, histories: 1, exact: true},
 }
 
 func (r release) files(t *testing.T, ending string, want int) []string {
@@ -225,6 +226,9 @@ func TestReleasedHops(t *testing.T) {
 		{"a46f9e86/hops/test-refused", "b2ba169247259196", "lost/orders"},
 		{"a46f9e86/hops/test-revoke", "a0c188492a055b47", "lost/orders"},
 		{"a46f9e86/hops/test-start", "d25c1b8d3a84f978", "stuck/orders"},
+		{"7250cf1a/hops/test-midnight", "f9ed340602a57fac", "duplicate/orders"},
+		{"7250cf1a/hops/test-partial-batch", "6c4e49be001f670c", "stuck/orders"},
+		{"7250cf1a/hops/test-period", "06509975f77d93f0", "lost/orders"},
 	} {
 		t.Run(hop.path, func(t *testing.T) {
 			base := filepath.Join("testdata", "released", hop.path)

@@ -20,7 +20,7 @@ import (
 // that add no event. The events of its processes must give the saved history, and that the saved result.
 func TestReleasedFolders(t *testing.T) {
 	folders, _ := filepath.Glob("testdata/released/*/*")
-	if len(folders) < 7 {
+	if len(folders) < 8 {
 		t.Fatalf("want a folder of each release, got %q", folders)
 	}
 	for _, dir := range folders {
@@ -83,7 +83,7 @@ func opensWhole(t *testing.T, dir string) {
 }
 
 // execFaults has the number of faults in each release's folder of `live exec`.
-var execFaults = map[string]int{"19b40a5": 1, "146d2420": 1, "83f92f2b": 2, "edbc4de2": 2, "a46f9e86": 2}
+var execFaults = map[string]int{"19b40a5": 1, "146d2420": 1, "83f92f2b": 2, "edbc4de2": 2, "a46f9e86": 2, "7250cf1a": 2}
 
 // losesRecord checks a folder of `live exec`, which has no result, and stays only after a failure.
 func losesRecord(t *testing.T, s schedule.Schedule, faults int, saved, merged *model.History) {
