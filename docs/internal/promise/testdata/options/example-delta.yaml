@@ -1,0 +1,4 @@
+command: python sink.py
+record: '{"id":"{id}","cents":500}'
+records: 12
+claim: exactly-once

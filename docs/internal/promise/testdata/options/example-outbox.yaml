@@ -1,0 +1,4 @@
+command: python api.py
+request: POST /orders
+record: '{"id":"{uuid}"}'
+postgres: schema.sql

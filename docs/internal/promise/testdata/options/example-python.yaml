@@ -1,0 +1,3 @@
+command: python billing.py
+record: '{"order":"{id}","cents":500}'
+strict: true

@@ -1,0 +1,2 @@
+build: mvn -q package
+command: java -jar target/billing.jar

@@ -1,0 +1,4 @@
+dir: /app
+command: python billing.py
+postgres: schema.sql
+strict: true
