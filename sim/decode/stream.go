@@ -12,6 +12,8 @@ import (
 	"github.com/klauspost/compress/s2"
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
+
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // Stream is [Decoder.Scan] with [Query.Raw] for a file of any size. Each element of a top-level JSON array is a row.
@@ -102,8 +104,8 @@ func unpacking(in input, r io.Reader) (name string, inner io.Reader, err error) 
 		return "bzip2", bzip2.NewReader(r), nil
 	case zlibHeader(data) && data[0] == 'x' && !nearlyText(data):
 		return "zlib", &zlibMembers{source: bufio.NewReader(r)}, nil
-	case utf16Order(data) != nil:
-		return "UTF-16", &utf16Reader{source: bufio.NewReader(r), order: utf16Order(data)}, nil
+	case isUTF16(data):
+		return "UTF-16", bounded.Text(r), nil
 	}
 	return "", nil, nil
 }

@@ -1,20 +1,19 @@
 package decode
 
 import (
-	"bufio"
 	"bytes"
-	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
-	"unicode/utf16"
+
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // streamText emits the rows of JSON or CSV.
 func (s *scan) streamText(in input, r io.Reader) error {
-	first := bytes.TrimPrefix(in.data, []byte(byteOrderMark))
+	first := bounded.AsText(in.data)
 	if text := bytes.TrimSpace(first); len(text) == 0 || opens(text[0]) {
 		return s.streamJSON(r)
 	}
@@ -112,31 +111,4 @@ func (r returnsAsLineEnds) Read(p []byte) (int, error) {
 	n, err := r.source.Read(p)
 	copy(p, bytes.ReplaceAll(p[:n], []byte("\r"), []byte("\n")))
 	return n, err
-}
-
-// utf16Reader converts UTF-16 to UTF-8.
-type utf16Reader struct {
-	source *bufio.Reader
-	order  binary.ByteOrder
-	ready  bytes.Buffer
-}
-
-func (u *utf16Reader) Read(p []byte) (int, error) {
-	for u.ready.Len() < len(p) {
-		units, err := u.source.Peek(4)
-		if err != nil && err != io.EOF {
-			return 0, err
-		} else if len(units) == 1 {
-			return 0, io.ErrUnexpectedEOF
-		} else if len(units) == 0 {
-			break
-		}
-		c, n := rune(u.order.Uint16(units)), 2
-		if utf16.IsSurrogate(c) && len(units) == 4 {
-			c, n = utf16.DecodeRune(c, rune(u.order.Uint16(units[2:]))), 4
-		}
-		u.ready.WriteRune(c)
-		_, _ = u.source.Discard(n) // they are in the buffer
-	}
-	return u.ready.Read(p)
 }

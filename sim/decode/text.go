@@ -2,16 +2,16 @@ package decode
 
 import (
 	"bytes"
-	"encoding/binary"
 	"fmt"
 	"slices"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // text emits the rows of CSV, or else each JSON document and each other line.
 func (s *scan) text(in input) error {
-	in.data = toUTF8(in.data)
+	in.data = bounded.AsText(in.data)
 	if found, err := s.csv(in); found {
 		return within("CSV", err)
 	}
@@ -80,6 +80,7 @@ func (s *scan) textField(in input) (bool, error) {
 	}), err
 }
 
+// byteOrderMark can stand inside a text that was joined from several files.
 const byteOrderMark = "\ufeff"
 
 // head returns as much of the data as is needed to tell text from binary data.
@@ -104,7 +105,7 @@ func isText(data []byte) bool {
 
 // nearlyText also accepts UTF-16, Latin-1, the colors of a terminal, and JSON with stray bytes.
 func nearlyText(data []byte) bool {
-	if data = head(data); isText(data) || hasPrefix(data, `{"`) && extent(data) > 0 || utf16Order(data) != nil {
+	if data = head(data); isText(data) || hasPrefix(data, `{"`) && extent(data) > 0 || isUTF16(data) {
 		return true
 	}
 	high := 0
@@ -118,26 +119,7 @@ func nearlyText(data []byte) bool {
 	return high*4 <= len(data) || utf8.Valid(data)
 }
 
-// utf16Order returns nil unless data begins with a byte order mark and two Latin characters.
-func utf16Order(data []byte) binary.ByteOrder {
-	switch {
-	case len(data) < 6:
-	case hasPrefix(data, "\xff\xfe") && data[3]|data[5] == 0:
-		return binary.LittleEndian
-	case hasPrefix(data, "\xfe\xff") && data[2]|data[4] == 0:
-		return binary.BigEndian
-	}
-	return nil
-}
-
-// toUTF8 converts UTF-16, and removes a byte order mark.
-func toUTF8(data []byte) []byte {
-	if order := utf16Order(data); order != nil {
-		units := make([]uint16, len(data)/2)
-		for i := range units {
-			units[i] = order.Uint16(data[2*i:])
-		}
-		data = []byte(string(utf16.Decode(units)))
-	}
-	return bytes.TrimPrefix(data, []byte(byteOrderMark))
+// isUTF16 reports whether data begins with a byte order mark and two Latin characters. A binary value can begin with the mark alone.
+func isUTF16(data []byte) bool {
+	return len(data) >= 6 && (hasPrefix(data, "\xff\xfe") && data[3]|data[5] == 0 || hasPrefix(data, "\xfe\xff") && data[2]|data[4] == 0)
 }

@@ -13,7 +13,7 @@ import (
 
 // ReadText reads a file without its byte order mark. UTF-16, which PowerShell writes, becomes UTF-8. A file of more
 // than 512 MiB is an error.
-func ReadText(path string) ([]byte, error) { return bounded.ReadText(path) }
+func ReadText(path string) ([]byte, error) { return bounded.ReadText(path, bounded.Data) }
 
 // readFile returns the samples in a file. The topic chooses among the records of kcat, and may be "".
 func readFile(path, topic string) ([]template, error) {

@@ -38,7 +38,7 @@ func RuleFiles(paths ...string) (all []rule.Rule) {
 			all = append(all, rule.Rule{Name: filepath.Base(path), At: path, Err: err})
 		}
 		for _, file := range files {
-			text, err := bounded.ReadText(file)
+			text, err := bounded.ReadText(file, bounded.Data)
 			r := ruleAt(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), file, 1, string(text))
 			if err != nil {
 				r.At, r.Err = file, err

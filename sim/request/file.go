@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // file is an .http file, cut into its parts.
@@ -41,7 +43,7 @@ var (
 
 func split(text string) (*file, error) {
 	f, b := &file{variables: map[string]line{}}, new(block)
-	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(text, "\ufeff"))
+	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(bounded.AsText([]byte(text)))) // it may be embedded
 	for i, whole := range strings.Split(text, "\n") {
 		var err error
 		l := line{strings.TrimSpace(whole), i + 1}

@@ -48,10 +48,7 @@ func ReadFileWithNote(path string) (text, note string, err error) {
 }
 
 func readText(path string) (string, error) {
-	if _, err := bounded.ReadFile(path, bounded.Settings); err != nil {
-		return "", err
-	}
-	text, err := bounded.ReadText(path)
+	text, err := bounded.ReadText(path, bounded.Settings)
 	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), err
 }
 

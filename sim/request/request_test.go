@@ -88,7 +88,7 @@ func TestBadTemplates(t *testing.T) {
 		"POST /{id}\n\n< ./o.json": "line 3: scripts and other files",
 		"< {% x() %}\nPOST /o":     "line 1: scripts and other files",
 		"POST /o\n###\nPOST /p":    "no request has {id}",
-		"\xff\xfeP\x00O\x00S\x00":  "not UTF-8",
+		"POST /caf\xe9":            "not UTF-8",
 	} {
 		if _, err := request.Parse(template); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", template, err, want)

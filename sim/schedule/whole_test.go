@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding/unicode"
+
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/cuts"
 )
@@ -13,11 +15,34 @@ const firstCrash, secondCrash = "crash p/0 life 1 after call put 1\n", "crash p/
 func TestEveryCutIsNoticed(t *testing.T) {
 	text := parse(t, "world w\nseed 1\nrecord 1 key `a`\n"+firstCrash+secondCrash).FileText()
 	parse(t, text)
-	for n := range len(text) {
+	for n := range len(text) - 1 { // nothing is lost with the last line end
 		if _, err := schedule.Parse(strings.NewReader(text[:n])); !cuts.Tells(err) {
 			t.Errorf("%q: error %v", text[:n], err)
 		}
 	}
+}
+
+// An appended fault may be cut too, and so may a file in UTF-16, or one of a version without the line "end".
+func TestOtherCutsAreNoticed(t *testing.T) {
+	saved := parse(t, "world w\nseed 1\n"+firstCrash).FileText()
+	cut := []string{saved + strings.TrimSuffix(secondCrash, "\n"), "version 8\nworld w\nseed 1\n# a remark"}
+	wide := inUTF16(t, strings.TrimSuffix(saved, "\n"))
+	for n := range len(wide) {
+		cut = append(cut, wide[:n])
+	}
+	for _, text := range cut {
+		if _, err := schedule.Parse(strings.NewReader(text)); err == nil || len(text)%2 == 0 && !cuts.Tells(err) {
+			t.Errorf("%q: error %v", text, err)
+		}
+	}
+}
+
+func inUTF16(t *testing.T, text string) string {
+	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return wide
 }
 
 func TestAnEditIsNoCut(t *testing.T) {
@@ -29,6 +54,9 @@ func TestAnEditIsNoCut(t *testing.T) {
 		"a fault appended":      {saved + secondCrash, firstCrash + secondCrash},
 		"comments":              {strings.Replace(saved, "end\n", "end # of it\n\n# a remark\n", 1), firstCrash},
 		"saved on Windows":      {strings.ReplaceAll(saved, "\n", "\r\n"), firstCrash},
+		"no last line end":      {strings.TrimSuffix(saved, "\n"), firstCrash},
+		"a last comment":        {saved + "# a remark", firstCrash},
+		"UTF-16":                {inUTF16(t, strings.ReplaceAll(saved, "\n", "\r\n")), firstCrash},
 		"written by hand":       {head + firstCrash, firstCrash},
 		"of an earlier version": {"version 8\n" + head + firstCrash, firstCrash},
 	} {

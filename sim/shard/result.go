@@ -1,7 +1,6 @@
 package shard
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -114,12 +113,12 @@ func Load(paths ...string) (all []Result, _ error) {
 }
 
 func load(path string) (r Result, err error) {
-	text, err := bounded.ReadFile(path, bounded.Settings)
+	text, err := bounded.ReadText(path, bounded.Settings)
 	if err != nil {
 		return r, err
 	}
 	r.from = path
-	switch err := json.Unmarshal(bytes.TrimPrefix(text, []byte("\ufeff")), &r); {
+	switch err := json.Unmarshal(text, &r); {
 	case r.Version > version:
 		return r, fmt.Errorf("%s has format version %d: use a newer Hopcheck", path, r.Version)
 	case err != nil:

@@ -20,6 +20,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // parityFlags are the flags of parity.
@@ -197,7 +198,7 @@ func readHistory(path string) (*model.History, error) {
 		return nil, err
 	}
 	defer f.Close()
-	return model.Read(f)
+	return model.Read(bounded.Text(f))
 }
 
 // parityLine is what parity prints of a schedule with --json.

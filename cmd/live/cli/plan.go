@@ -164,7 +164,7 @@ func (f runFlags) planned(s schedule.Schedule) (o supervise.Options, err error) 
 
 // readValues reads a file with the value of an event on each line.
 func readValues(file string) ([][]byte, error) {
-	b, err := bounded.ReadFile(file, bounded.Data)
+	b, err := bounded.ReadText(file, bounded.Data)
 	if err != nil {
 		return nil, exit.Wrong("reading events: %w", err)
 	}

@@ -37,7 +37,7 @@ func (p *program) loadEvents(path string) ([][]byte, error) {
 	if path == "" {
 		return nil, nil
 	}
-	text, err := bounded.ReadFile(path, bounded.Data)
+	text, err := bounded.ReadText(path, bounded.Data)
 	if err != nil {
 		return nil, exit.Wrong("reading events: %w", err)
 	}

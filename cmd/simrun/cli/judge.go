@@ -18,6 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/draw"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 func (p *program) judgeCommand() *cobra.Command {
@@ -149,7 +150,7 @@ func loadHistory(path string) (h *model.History, counted bool, err error) {
 		return nil, false, exit.Wrong("reading a history: %w", err)
 	}
 	defer f.Close()
-	if h, counted, err = model.ReadCounted(f); err != nil {
+	if h, counted, err = model.ReadCounted(bounded.Text(f)); err != nil {
 		return nil, false, exit.Wrong("history %s: %w", path, err)
 	}
 	return h, counted, nil

@@ -74,14 +74,13 @@ func (p *program) merge(files []string) error {
 
 // loadParts reads the results that shards have printed to a file. It returns an error if the file has no result.
 func loadParts(file string) (parts []part, err error) {
-	text, err := bounded.ReadFile(file, bounded.Settings)
+	text, err := bounded.ReadText(file, bounded.Settings)
 	if err != nil {
 		return nil, fmt.Errorf("reading results: %w", err)
 	}
 	if bytes.IndexByte(text, 0) >= 0 {
 		return nil, fmt.Errorf("%s is not text in UTF-8: save it in that encoding", file)
 	}
-	text = bytes.TrimPrefix(text, []byte("\ufeff"))
 	for d := json.NewDecoder(bytes.NewReader(text)); ; {
 		begin := len(text) - len(bytes.TrimLeft(text[d.InputOffset():], " \t\r\n"))
 		one := part{WorldResult: new(WorldResult)}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // ReplayResult is the result of a replay.
@@ -137,7 +137,7 @@ func (p *program) failure(f *sim.Failure, replay string) string {
 
 // place returns "FILE:LINE:COLUMN" of the first word that is found in a schedule file, or else only the file.
 func place(path string, words ...string) string {
-	text, _ := os.ReadFile(path) // it was read before
+	text, _ := bounded.ReadText(path, bounded.Settings) // it was read before
 	for _, word := range words {
 		for i, line := range strings.Split(string(text), "\n") {
 			bare, _, _ := strings.Cut(line, "#")

@@ -17,7 +17,7 @@ func (h Hop) readFirstRows() (*serve.FirstRows, error) {
 	if h.FirstRows == "" {
 		return nil, nil
 	}
-	content, err := bounded.ReadFile(h.FirstRows, bounded.Settings)
+	content, err := bounded.ReadText(h.FirstRows, bounded.Settings)
 	if err != nil {
 		return nil, message.Wrongf("%s: %w", message.FirstRowsField, err)
 	}

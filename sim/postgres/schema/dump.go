@@ -28,9 +28,9 @@ var compressions = map[string]func(io.Reader) (io.Reader, error){
 	"\x28\xb5\x2f\xfd": func(r io.Reader) (io.Reader, error) { return zstd.NewReader(r, zstd.WithDecoderConcurrency(1)) },
 }
 
-// readSQL returns the text of a file, which may be compressed, or an archive of pg_dump.
+// readSQL returns the content of a file, which may be compressed, or an archive of pg_dump. [reader.linesOf] decodes it.
 func readSQL(name string) (string, error) {
-	data, err := bounded.ReadText(name)
+	data, err := bounded.ReadFile(name, bounded.Data)
 	for magic, open := range compressions {
 		if bytes.HasPrefix(data, []byte(magic)) {
 			if data, err = unpack(open(bytes.NewReader(data))); err != nil {

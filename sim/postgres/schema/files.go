@@ -58,7 +58,7 @@ func (r *reader) file(name string) error {
 	if err != nil {
 		return err
 	}
-	options, _ := bounded.ReadText(name + ".conf") // of Flyway. Few migrations have them
+	options, _ := bounded.ReadText(name+".conf", bounded.Settings) // of Flyway. Few migrations have them
 	return r.text(name, text, string(options))
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 	"github.com/hopcheck/hopcheck/sim/support/lazy"
 	"github.com/hopcheck/hopcheck/sim/support/sqltext"
 )
@@ -107,7 +108,7 @@ func (r *reader) linesOf(name, sql string) ([]string, error) {
 	if strings.HasPrefix(sql, archiveMagic) {
 		return nil, fmt.Errorf("%s is an archive of pg_dump. Turn it into SQL: pg_restore --file schema.sql %[1]s", name)
 	}
-	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(sql, "\ufeff")), "\n")
+	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(bounded.AsText([]byte(sql)))), "\n")
 	for i, line := range lines {
 		if !r.mySQL && !utf8.ValidString(line) || strings.Contains(line, "\x00") {
 			return nil, fmt.Errorf("%s:%d: this is not text in UTF-8", name, i+1)

@@ -137,7 +137,7 @@ func changesSchema(file string) bool {
 	if !slices.Contains([]string{".xml", ".yaml", ".yml", ".json", ".sh"}, extension) {
 		return false
 	}
-	text, _ := bounded.ReadText(file) // then no tool can read it either
+	text, _ := bounded.ReadText(file, bounded.Data) // then no tool can read it either
 	if extension == ".sh" {
 		return tableInCmd().Match(text) && !strings.Contains(string(text), "migrations") // a runner creates its own table
 	}

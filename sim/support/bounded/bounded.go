@@ -1,5 +1,5 @@
 // Package bounded reads the files that a user names. One that is too large or has no end gets an error, and does not
-// use up the memory.
+// use up the memory. It is also the one place that decodes their text: see [Text].
 //
 // This package is not for users of Hopcheck.
 //
@@ -8,13 +8,11 @@ package bounded
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"unicode/utf16"
 )
 
 // Limits in bytes.
@@ -38,23 +36,11 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 	return Read(f, path, limit)
 }
 
-// ReadText is [ReadFile] with the limit [Data]. It removes a byte order mark, and turns UTF-16 into UTF-8.
-func ReadText(path string) ([]byte, error) {
-	data, err := ReadFile(path, Data)
-	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
-		if len(data) >= 2 && order.Uint16(data) == 0xfeff {
-			units := make([]uint16, len(data)/2)
-			for i := range units {
-				units[i] = order.Uint16(data[2*i:])
-			}
-			data = []byte(string(utf16.Decode(units)))
-		}
-	}
-	return bytes.TrimPrefix(data, []byte("\ufeff")), err
-}
-
 // Read is [ReadFile] for a file that is open, such as one in an archive.
-func Read(f fs.File, path string, limit int64) ([]byte, error) {
+func Read(f fs.File, path string, limit int64) ([]byte, error) { return readFrom(f, f, path, limit) }
+
+// readFrom reads the content of a file from r, which may convert it.
+func readFrom(r io.Reader, f fs.File, path string, limit int64) ([]byte, error) {
 	tooLarge := fmt.Errorf("%s is %w: the limit is %d MiB. Name another file, or a part of this one", path, ErrTooLarge, limit>>20)
 	var known int64
 	if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
@@ -67,7 +53,7 @@ func Read(f fs.File, path string, limit int64) ([]byte, error) {
 	var pieces [][]byte
 	for size, total := known+bytes.MinRead, int64(0); total <= limit; size = piece {
 		b := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
-		n, err := b.ReadFrom(io.LimitReader(f, size))
+		n, err := b.ReadFrom(io.LimitReader(r, size))
 		pieces, total = append(pieces, b.Bytes()), total+n
 		switch {
 		case err != nil:

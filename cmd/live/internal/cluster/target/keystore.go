@@ -36,7 +36,7 @@ func readPEM(path, password, keyPassword string) (pemText, error) {
 	case len(data) > 1 && data[0] == 0x30 && data[1] >= 0x80: // a long sequence of ASN.1
 		return fromPKCS12(data, password)
 	}
-	return data, err
+	return bounded.AsText(data), err
 }
 
 func fromJKS(data []byte, password, keyPassword string) (text pemText, err error) {

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"golang.org/x/text/encoding/unicode"
 	"software.sslmate.com/src/go-pkcs12"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
@@ -62,6 +64,17 @@ func checkWith(t *testing.T, c *kfake.Cluster, lines ...string) error {
 		return err
 	}
 	return to.Check(t.Context(), "hopcheck-tested/", target.Needs{Kafka: true})
+}
+
+func TestPropertiesInUTF16(t *testing.T) {
+	broker := mockCluster(t).ListenAddrs()[0]
+	for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
+		text, _ := unicode.UTF16(order, unicode.UseBOM).NewEncoder().String("bootstrap.servers=" + broker + "\r\n")
+		setAll(t, map[string]string{target.ConfigName: written(t, text), "HOPCHECK_BROKERS": "", "HOPCHECK_S3_BUCKET": ""})
+		if to, err := target.Find(t.TempDir()); err != nil || !slices.Equal(to.Brokers, []string{broker}) {
+			t.Errorf("%x: %+v, %v", text[:2], to, err)
+		}
+	}
 }
 
 // identities gives tokens, and credentials of roles.

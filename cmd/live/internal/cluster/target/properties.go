@@ -92,11 +92,11 @@ var (
 )
 
 func readProperties(path string) (map[string]string, error) {
-	text, err := bounded.ReadFile(path, bounded.Settings)
+	text, err := bounded.ReadText(path, bounded.Settings)
 	if err != nil {
 		return nil, err
 	}
-	text = bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\ufeff")), []byte("\r\n"), []byte("\n"))
+	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
 	parsed, err := (&properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}).LoadBytes(append(text, '\n'))
 	if err != nil || bytes.IndexByte(text, 0) >= 0 { // the error may quote a password
 		return nil, errors.New("want lines such as security.protocol=SASL_SSL, in UTF-8")

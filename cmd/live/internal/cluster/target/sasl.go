@@ -85,7 +85,7 @@ func (t Target) tokens() (func() (string, error), error) {
 	switch {
 	case err == nil && u.Scheme == "file":
 		return func() (string, error) {
-			token, err := bounded.ReadFile(u.Opaque+u.Path, bounded.Settings) // each time, because it is renewed
+			token, err := bounded.ReadText(u.Opaque+u.Path, bounded.Settings) // each time, because it is renewed
 			return strings.TrimSpace(string(token)), err
 		}, nil
 	case err != nil || u.Scheme != "https" && (u.Scheme != "http" || !loopback(u.Host)):

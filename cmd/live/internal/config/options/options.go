@@ -64,7 +64,7 @@ const largestFile = 1 << 20
 
 func (r *reader) parse() (*yaml.Node, error) {
 	const advice = "Put large records into a file, and name it in `input`"
-	text, err := bounded.ReadFile(r.path, largestFile)
+	text, err := bounded.ReadText(r.path, largestFile)
 	if errors.Is(err, bounded.ErrTooLarge) {
 		return nil, fmt.Errorf("%s is %w: the limit is %d MiB. %s", r.path, bounded.ErrTooLarge, largestFile>>20, advice)
 	} else if err != nil {

@@ -115,8 +115,8 @@ func (r *repository) absolute(dir, name string) string {
 func (r *repository) loadCompose(ctx context.Context, files []string, dir string, env map[string]string) (types.Services, []types.IncludeConfig, error) {
 	details := types.ConfigDetails{WorkingDir: r.absolute(dir, "."), Environment: maps.Clone(env)}
 	for _, name := range files {
-		text := []byte(r.Text(name))
-		if _, err := yamlfile.Parse(text); err != nil {
+		text, err := yamlfile.QuoteDates([]byte(r.Text(name)))
+		if err != nil {
 			return nil, nil, err
 		}
 		details.ConfigFiles = append(details.ConfigFiles, types.ConfigFile{Filename: r.absolute(".", name), Content: text})

@@ -57,7 +57,7 @@ type extendsGuard struct {
 }
 
 func (g *extendsGuard) Accept(name string) bool {
-	text, err := bounded.ReadFile(g.r.absolute(g.dir, name), repo.LargestFile)
+	text, err := bounded.ReadText(g.r.absolute(g.dir, name), repo.LargestFile)
 	if errors.Is(err, bounded.ErrTooLarge) {
 		g.err = errExtendsLarge
 	} else if _, err := yamlfile.Parse(text); errors.Is(err, yamlfile.ErrTooLarge) {

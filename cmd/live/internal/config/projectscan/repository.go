@@ -36,6 +36,10 @@ var placeOfError = re(`\bline \d+|\bservices[.\[][\w.\]-]+`)
 // invalid notes why a file is left out.
 func (r *repository) invalid(file string, err error) {
 	r.leftOut = append(r.leftOut, file)
+	if wrong, ok := errors.AsType[yamlfile.EncodingError](err); ok {
+		r.Note("%s is left out, because line %d has a character that is not in UTF-8. Save the file as UTF-8.", file, wrong.Line)
+		return
+	}
 	for _, limit := range []error{yamlfile.ErrTooLarge, errGrows, errCrowded, errExtendsLarge, errLacksValue} {
 		if errors.Is(err, limit) {
 			r.Note("%s is left out, because %v.", file, limit)

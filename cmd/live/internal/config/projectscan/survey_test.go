@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/sirupsen/logrus"
 	"go.yaml.in/yaml/v3"
+	"golang.org/x/text/encoding/unicode"
 
 	"github.com/hopcheck/hopcheck/model"
 )
@@ -37,6 +38,33 @@ func TestPropose(t *testing.T) {
 				t.Errorf("%s with %q: %v\n%s", name, form, err, diff)
 			}
 		}
+	}
+}
+
+// The proposal is the same if PowerShell has written each file.
+func TestProposeFromUTF16(t *testing.T) {
+	text, err := os.ReadFile("testdata/compose.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, want, _ := strings.Cut(string(text), "\n-- hopcheck.yaml\n")
+	texts := unpacked(files, "", "\r\n")
+	for path, text := range texts {
+		if texts[path], err = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(text); err != nil {
+			t.Fatal(err)
+		}
+	}
+	got, err := Propose(t.Context(), writeRepository(t, texts), nil, noAnswer)
+	if diff := cmp.Diff(want, got.Text); err != nil || diff != "" {
+		t.Errorf("%v\n%s", err, diff)
+	}
+}
+
+func TestLatin1IsNamed(t *testing.T) {
+	files := map[string]string{"compose.yaml": "services:\n  # f\xfcr die Kasse\n  billing:\n    build: .\n"}
+	got, err := Propose(t.Context(), writeRepository(t, files), nil, noAnswer)
+	if want := "compose.yaml is left out, because line 2 has a character that is not in UTF-8"; err != nil || !strings.Contains(got.Text, want) {
+		t.Errorf("%v: want %q in\n%s", err, want, got.Text)
 	}
 }
 

@@ -66,6 +66,9 @@ func (r *repository) envFile(file string) map[string]string {
 // onlyComment fits a variable with a comment in the place of its value.
 var onlyComment = re(`(?m)^(\w+=)[ \t]+#.*`)
 
+// shellCommand fits a line that is only for a shell, such as "set -a" in a file that a script reads by `source`.
+var shellCommand = re(`(?m)^[ \t]*(set|unset|source|\.)[ \t]+[^\s=:].*`)
+
 // lineOfError fits the only part of an error about variables that cannot be a quote.
 var lineOfError = re(`^failed to read : line \d+`)
 
@@ -73,6 +76,12 @@ var lineOfError = re(`^failed to read : line \d+`)
 // secret cannot take a harmless name.
 func (r *repository) variables(file string, from origin) map[string]string {
 	text := onlyComment.ReplaceAllString(r.Text(file), "$1")
+	text = shellCommand.ReplaceAllStringFunc(text, func(line string) string {
+		if command := strings.Fields(line)[0]; command == "source" || command == "." {
+			r.Note("%s reads another file. The variables of that one are not copied.", file)
+		}
+		return ""
+	})
 	var grown growth
 	all, err := parseVariables(text, func(_, value string) string { return grown.counted(value) })
 	if err = cmp.Or(grown.err(), err); err != nil {

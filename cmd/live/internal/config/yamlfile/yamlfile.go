@@ -20,7 +20,7 @@ const mostValues, mostBytes = 50_000, 16 << 20
 // ErrTooLarge says that a file exceeds the limits.
 var ErrTooLarge = errors.New("it has more than 50,000 values or 16 MiB when its aliases are replaced")
 
-// Parse returns the documents of a file. An error is [ErrTooLarge] or that of the parser.
+// Parse returns the documents of a file. An error is [ErrTooLarge], an [EncodingError], or that of the parser.
 func Parse(text []byte) ([]*yaml.Node, error) {
 	file := new(yaml.Node)
 	for d := yaml.NewDecoder(bytes.NewReader(text)); len(file.Content) <= mostValues; {
@@ -41,10 +41,23 @@ func Parse(text []byte) ([]*yaml.Node, error) {
 // control fits the characters that YAML does not allow.
 var control = regexp.MustCompile(`[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f]`)
 
-// withLine adds the line to the parser's error about a control character, which an editor may not show.
+// EncodingError says that a line is not in UTF-8, as when an editor has saved an accent in Latin-1.
+type EncodingError struct{ Line int }
+
+// Error has the form of the parser's errors.
+func (e EncodingError) Error() string {
+	return fmt.Sprintf("yaml: line %d: a character is not in UTF-8. Save the file as UTF-8", e.Line)
+}
+
+// withLine replaces the parser's errors about a character, which have no line. An editor may not show what is wrong.
 func withLine(err error, text []byte) error {
+	for i, line := range bytes.Split(text, []byte("\n")) {
+		if !utf8.Valid(line) {
+			return EncodingError{Line: i + 1}
+		}
+	}
 	at := control.FindIndex(text)
-	if at == nil || !utf8.Valid(text) || !strings.Contains(err.Error(), "control characters") {
+	if at == nil || !strings.Contains(err.Error(), "control characters") {
 		return err
 	}
 	c, _ := utf8.DecodeRune(text[at[0]:])

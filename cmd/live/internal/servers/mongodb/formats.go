@@ -12,8 +12,6 @@ import (
 	"unicode/utf8"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/mongodb/proxy"
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
@@ -62,14 +60,9 @@ func nextBSON(content *bufio.Reader) (d bson.Raw, err error) {
 	return d, err
 }
 
-// asText removes a byte order mark, and turns UTF-16 into UTF-8.
-func asText(content io.Reader) *bufio.Reader {
-	return bufio.NewReaderSize(transform.NewReader(content, unicode.BOMOverride(transform.Nop)), 1<<16)
-}
-
 // eachJSON reads documents in Extended JSON: one after the other, or in lists.
 func eachJSON(content *bufio.Reader, take func(bson.Raw) error) error {
-	values := json.NewDecoder(asText(content))
+	values := json.NewDecoder(bounded.Text(content))
 	for inList := false; ; {
 		more := values.More() // it passes white space
 		var next [1]byte
@@ -110,7 +103,7 @@ func nextJSON(values *json.Decoder) (d bson.Raw, err error) {
 
 // readMetadata takes the options and indexes that mongodump has written.
 func (c *collection) readMetadata(content io.Reader) error {
-	text, err := io.ReadAll(asText(content))
+	text, err := io.ReadAll(bounded.Text(content))
 	var metadata struct {
 		Name    string `bson:"collectionName"`
 		Options bson.D

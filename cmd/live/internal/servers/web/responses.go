@@ -136,11 +136,11 @@ func promisesGzip(h http.Header) bool {
 
 // load reads a JSON object whose names are patterns of [http.ServeMux], and whose values are responses.
 func load(path string) (stub, error) {
-	text, err := bounded.ReadFile(path, bounded.Settings)
+	text, err := bounded.ReadText(path, bounded.Settings)
 	if err != nil {
 		return stub{}, err
 	}
-	if text = bytes.TrimPrefix(text, []byte("\ufeff")); !utf8.Valid(text) {
+	if !utf8.Valid(text) {
 		return stub{}, fmt.Errorf("%s: save it as UTF-8", path)
 	}
 	s := stub{entries: http.NewServeMux(), refusals: http.NewServeMux()}

@@ -58,7 +58,7 @@ func TestBadFiles(t *testing.T) {
 		`{"/a": {"refused": {"refused": {}}}}`:              `inside "refused"`,
 		`{"/a": {"refused": {"status": 20}}}`:               "want 200 to 599",
 		`{"/a": {"refused": {"ok": false}}}`:                `unknown field "ok"`,
-		`{"/{a": {}}`:                                       "wildcard", "\xff\xfe{\x00}\x00": "UTF-8",
+		`{"/{a": {}}`:                                       "wildcard", "{\"/caf\xe9\": {}}": "UTF-8",
 	} {
 		if _, err := fromFile(t, text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", text, err, want)

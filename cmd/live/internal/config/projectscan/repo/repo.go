@@ -115,7 +115,7 @@ func (t *Tree) read(name string) (_ string, exists bool) {
 		t.Note("%s is left out, because it is larger than 1 MiB.", name)
 		return "", false
 	}
-	text, err := bounded.ReadText(file)
+	text, err := bounded.ReadText(file, bounded.Settings)
 	if err != nil {
 		t.Note("%s cannot be read.", name)
 	}
