@@ -6,5 +6,5 @@
 // keeps those that it is sure of. placeholders.go and configfiles.go find what their settings lack, and otherservices.go the
 // services that they call. health.go chooses their health checks, with package deployment, deployed.go and healthlocal.go.
 // proposal.go makes the file from input.go, command.go, databases.go and hosts.go. secrets.go and address.go decide which values it
-// may have. limits.go refuses files that grow while they are read.
+// may have, and realhosts.go with hostnames.go replaces real servers in them. limits.go refuses files that grow while they are read.
 package projectscan

@@ -12,7 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
-const allowOrRefuse = "If a program connects to it, add `allow` or `refuse`."
+const allowOrRefuse = "If a program needs it, start one for tests and add that to `allow`. If not, add it to `refuse`."
 
 // address has the parts of a URL that are no secret.
 type address struct{ scheme, host, port, path string }
@@ -61,22 +61,32 @@ func (r *repository) noteDrivers() {
 	}
 }
 
+// noteOtherServers names the settings with the URL of a server that the test cannot provide, unless a compose file has that server.
+func (r *repository) noteOtherServers(p *program) {
+	for _, name := range slices.Sorted(maps.Keys(p.settings)) {
+		for _, u := range urlsIn(p.settings[name]) {
+			kind := serve.Find(func(k serve.Protocol) bool {
+				return slices.ContainsFunc(k.Schemes, func(s string) bool { return strings.HasPrefix(u.scheme, s) })
+			})
+			if kind.Name != "" && kind.Flag == "" && r.services[u.host].Name == "" {
+				r.Note("The test cannot provide %s, which %s names. %s", kind.Name, name, allowOrRefuse)
+			}
+		}
+	}
+}
+
 // stubs returns the web services in the settings. It sets the ports of programs that others call, and notes other servers.
 func (r *repository) stubs() (all []string) {
 	for _, p := range r.programs {
 		all = append(all, repo.Where(p.lacks, func(name string) bool {
 			return strings.HasSuffix(name, "_URL") && !noStub.MatchString(name) && !ofServer.MatchString(name)
 		})...)
-		for _, u := range slices.Concat(p.urls(), p.urlsOfStructTags(), r.urlsOfOtherServices(p)) {
+		all = append(all, r.realServices(p)...)
+		r.noteOtherServers(p)
+		ofSettings := repo.Where(p.urls(), func(u address) bool { return strings.HasPrefix(u.scheme, "http") && !r.isReal(u.host) })
+		for _, u := range slices.Concat(ofSettings, p.urlsOfStructTags(), r.urlsOfOtherServices(p)) {
 			where := publicText(strings.TrimSuffix(u.host+":"+u.port, ":"))
-			if u.scheme != "http" && u.scheme != "https" {
-				kind := serve.Find(func(k serve.Protocol) bool {
-					return slices.ContainsFunc(k.Schemes, func(s string) bool { return strings.HasPrefix(u.scheme, s) })
-				})
-				if kind.Name != "" && kind.Flag == "" && r.services[u.host].Name == "" {
-					r.Note("The test cannot provide %s at %s. %s", kind.Name, where, allowOrRefuse)
-				}
-			} else if i := slices.IndexFunc(r.programs, u.leadsTo); i >= 0 {
+			if i := slices.IndexFunc(r.programs, u.leadsTo); i >= 0 {
 				if called := r.programs[i]; called != p {
 					r.givePort(called, cmp.Or(u.port, "80"))
 					if !p.redirect(u, called) && called.port != cmp.Or(u.port, "80") {

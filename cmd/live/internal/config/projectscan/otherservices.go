@@ -59,6 +59,9 @@ func (r *repository) urlsOfOtherServices(p *program) (all []address) {
 // withoutHTTP fits the images of servers for which no stub can stand in.
 var withoutHTTP = re(`rabbit|activemq|artemis|cassandra|scylla|mssql|oracle|memcached|mosquitto|\bnats\b`)
 
+// registryOfImage fits a real host.
+var registryOfImage = re(`^[^/]*[.:][^/]*/`)
+
 // noteServices names the images that a test has nothing for.
 func (r *repository) noteServices(stubs []string) {
 	for _, s := range r.otherServices() {
@@ -75,6 +78,6 @@ func (r *repository) noteServices(stubs []string) {
 		} else if withoutHTTP.MatchString(s.Image) || hasOwnStandIn.MatchString(s.Image) {
 			advice = allowOrRefuse
 		}
-		r.Note("The test cannot provide the service %s (%s). %s", s.Name, strings.ReplaceAll(s.Image, unknown, "?"), advice)
+		r.Note("The test cannot provide the service %s (%s). %s", s.Name, strings.ReplaceAll(registryOfImage.ReplaceAllString(s.Image, ""), unknown, "?"), advice)
 	}
 }

@@ -22,6 +22,7 @@ type program struct {
 	envFrom       []string        // the files that env is from
 	madeUp        map[string]bool // the variables of env whose values are from no file
 	lacks         []string        // variables that it needs
+	replaced      []string        // the variables and keys that had a real host
 	replicas      int
 	port          string // at which other programs call it
 	// portIsForHealth says that only its health check needs port.

@@ -153,7 +153,7 @@ func (r *repository) linesOf(p *program, shared map[string][]*program) (all []li
 		all = append(all, line{"build", p.start.build, guess("it runs once before the test")})
 	}
 	if p.start.command != "" {
-		all = append(all, line{"command", p.start.command, p.start.basis})
+		all = append(all, line{"command", r.withoutRealHosts(p, "command", p.start.command), p.start.basis})
 	} else {
 		all = append(all, r.open("command", "what starts "+p.name+" without a container, such as ./consumer"))
 	}
@@ -168,7 +168,8 @@ func (r *repository) linesOf(p *program, shared map[string][]*program) (all []li
 		all = append(all, line{"port", port, guess(why)})
 	}
 	if p.health.String() != "" {
-		all = append(all, p.health.line())
+		health := p.health.line()
+		all = append(all, line{health.key, r.withoutRealHosts(p, health.key, health.value.(string)), health.comment})
 	}
 	used := repo.Where(databases, func(d database) bool { return r.uses(p, d) })
 	for _, d := range used {
@@ -177,17 +178,17 @@ func (r *repository) linesOf(p *program, shared map[string][]*program) (all []li
 		}
 	}
 	if command, basis := r.migrate(p); command != "" && len(used) > 0 {
-		all = append(all, line{"migrate", command, basis})
+		all = append(all, line{"migrate", r.withoutRealHosts(p, "migrate", command), basis})
 	}
 	var env []line
 	for _, name := range slices.Sorted(maps.Keys(p.env)) {
-		variable := line{name, p.env[name], ""}
+		variable := line{name, r.withoutRealHosts(p, name, p.env[name]), ""}
 		if p.madeUp[name] {
 			variable.comment = guess("the value is made up")
 		}
 		env = append(env, variable)
 	}
-	if env != nil {
+	if r.noteRealHosts(p); env != nil {
 		all = append(all, line{"env", env, r.basisOfEnv(p) + ". The test replaces the addresses of its servers. " + standIn + " stands for a secret"})
 	}
 	return all
