@@ -1,6 +1,7 @@
 package projectscan
 
 import (
+	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -45,20 +46,28 @@ func (r *repository) withoutRealHosts(p *program, name, text string) string {
 	return strings.ReplaceAll(local, "mongodb+srv://", "mongodb://") // localhost has no such record in DNS
 }
 
+// webOrigin has two groups: all of a URL before its host, and the host.
+const webOrigin = `(https?://(?:[^/\s"']*@)?)([\w.-]+)(?::\d+)?`
+
 var (
-	sentryDSN = whole(`https://\S+\.sentry\.io/\S*`)
-	// onlyWebURL has three groups: all before the host, the host, and all after the port.
-	onlyWebURL = whole(`(https?://(?:[^/\s]*@)?)([\w.-]+)(?::\d+)?((?:[/?][^\s,$]*)?)`)
+	sentryDSN  = whole(`https://\S+\.sentry\.io/\S*`)
+	webAddress = re(webOrigin)
+	// onlyWebURL has the rest in a third group.
+	onlyWebURL = whole(webOrigin + `((?:[/?][^\s,$]*)?)`)
 )
 
-// realServices returns the variables with the URL of a real web service, for which a stub can stand in. A setting of Spring or
-// Quarkus gets a variable, which overrides it.
-func (r *repository) realServices(p *program) (variables []string) {
+// realServices returns the stubs that stand in for the real web services of a program. Where it can, a stub has the name of a
+// variable. A setting of Spring or Quarkus gets a variable, which overrides it.
+func (r *repository) realServices(p *program) []string {
+	var variables, addresses []string
 	for _, name := range slices.Sorted(maps.Keys(p.env)) {
 		if url, found := r.localURL(name, p.env[name]); found {
 			p.env[name], variables = url, append(variables, name)
+		} else if !noStub.MatchString(asVariable(name)) && !sentryDSN.MatchString(p.env[name]) {
+			p.env[name] = r.withLocalStubs(p, name, p.env[name], &addresses)
 		}
 	}
+	p.start.command = r.withLocalStubs(p, "command", p.start.command, &addresses)
 	settings, _ := r.settings(p) // those that refer to these variables are local now
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		url, found := r.localURL(name, settings[name])
@@ -67,7 +76,26 @@ func (r *repository) realServices(p *program) (variables []string) {
 		}
 	}
 	p.replaced = append(p.replaced, variables...)
-	return variables
+	return append(variables, addresses...)
+}
+
+// firstStubPort is far from the ports that programs use.
+const firstStubPort = 19001
+
+// withLocalStubs gives each real web service in a text its own port of localhost, and adds that address to stubs.
+func (r *repository) withLocalStubs(p *program, name, text string, stubs *[]string) string {
+	return webAddress.ReplaceAllStringFunc(text, func(url string) string {
+		parts := webAddress.FindStringSubmatch(url)
+		if !r.isReal(parts[2]) {
+			return url
+		}
+		if !slices.Contains(r.stubbed, parts[2]) {
+			r.stubbed = append(r.stubbed, parts[2])
+		}
+		local := fmt.Sprint(thisMachine, ":", firstStubPort+slices.Index(r.stubbed, parts[2]))
+		p.replaced, *stubs = append(p.replaced, name), append(*stubs, local)
+		return strings.Replace(parts[1], "https:", "http:", 1) + local
+	})
 }
 
 // localURL returns the URL of such a variable with localhost. It has no port, because a program may listen at the same one.

@@ -21,6 +21,7 @@ type repository struct {
 	development     types.Services
 	developmentFile string
 	leftOut         []string // files with a mistake
+	stubbed         []string // real hosts whose stubs have a port: see withLocalStubs
 	programs        []*program
 	allPrograms     []*program        // with those that are left out or use no Kafka
 	code            map[string]string // see codeOf
