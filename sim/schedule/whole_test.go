@@ -54,6 +54,7 @@ func TestAnEditIsNoCut(t *testing.T) {
 		"a fault appended":      {saved + secondCrash, firstCrash + secondCrash},
 		"comments":              {strings.Replace(saved, "end\n", "end # of it\n\n# a remark\n", 1), firstCrash},
 		"saved on Windows":      {strings.ReplaceAll(saved, "\n", "\r\n"), firstCrash},
+		"only carriage returns": {strings.ReplaceAll(saved, "\n", "\r"), firstCrash},
 		"no last line end":      {strings.TrimSuffix(saved, "\n"), firstCrash},
 		"a last comment":        {saved + "# a remark", firstCrash},
 		"UTF-16":                {inUTF16(t, strings.ReplaceAll(saved, "\n", "\r\n")), firstCrash},

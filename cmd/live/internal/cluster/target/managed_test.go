@@ -77,6 +77,16 @@ func TestPropertiesInUTF16(t *testing.T) {
 	}
 }
 
+func TestPropertiesInLatin1(t *testing.T) {
+	c := mockCluster(t)
+	if err := checkWith(t, c, "# f\xfcr Tests"); err != nil {
+		t.Errorf("in a comment: %v", err)
+	}
+	if err := checkWith(t, c, "sasl.password=gr\xfcn"); !strings.Contains(fmt.Sprint(err), "sasl.password has a character that is not in UTF-8") {
+		t.Errorf("in a password: %v", err)
+	}
+}
+
 // identities gives tokens, and credentials of roles.
 func identities(w http.ResponseWriter, r *http.Request) {
 	if r.FormValue("Action") == "AssumeRole" {

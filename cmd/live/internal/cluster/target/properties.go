@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/magiconair/properties"
 
@@ -102,8 +103,10 @@ func readProperties(path string) (map[string]string, error) {
 		return nil, errors.New("want lines such as security.protocol=SASL_SSL, in UTF-8")
 	}
 	found := parsed.Map()
-	for key, value := range found {
-		found[key] = strings.TrimSpace(value)
+	for _, key := range parsed.Keys() {
+		if found[key] = strings.TrimSpace(found[key]); strings.ContainsRune(found[key], utf8.RuneError) { // a login would fail without a hint
+			return nil, fmt.Errorf("%s has a character that is not in UTF-8. Save the file as UTF-8", key)
+		}
 	}
 	for _, option := range jaasOption.FindAllStringSubmatch(found["sasl.jaas.config"], -1) {
 		value := jaasEscape.ReplaceAllString(cmp.Or(option[2:]...), "$1")
