@@ -9,16 +9,17 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/place"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
 var (
 	// ofTool fits the paths at which runtimes and build tools keep what they can make again, and their locks.
-	ofTool = regexp.MustCompile(`(^|/)(__pycache__|hsperfdata_[^/]*|go-build|go/telemetry|node_modules|` +
-		`\.(npm|m2|gradle|ivy2|cargo|nuget|dotnet|pyenv|venv|cache/(uv|pip|node|yarn|pypoetry)))(/|$)`)
+	ofTool = regexp.MustCompile(`(^|/)(__pycache__|hsperfdata_[^/]*|go-build|go/telemetry|node_modules|[\w-]+-compile-cache[\w-]*|tsx-\d+|` +
+		`\.(npm|bun|m2|gradle|ivy2|cargo|nuget|dotnet|pyenv|venv|cache/(uv|pip|node|yarn|pypoetry)))(/|$)`)
 	// noState fits the files that a program writes but does not read, or that are the same in each run.
 	noState = regexp.MustCompile(`\.(log|class|jar|jsa|so)$`)
-	// noFiles have devices and what the system says about itself.
-	noFiles = []string{"/dev", "/proc", "/sys"}
+	// noFiles have what the system says about itself.
+	noFiles = []string{"/proc", "/sys"}
 )
 
 func isOfTool(path string) bool { return ofTool.MatchString(path) }
@@ -138,6 +139,6 @@ func (g *Guard) refusal(path string) []string {
 	}
 	return []string{
 		fmt.Sprintf("%s was stopped before it changed %s, which was there before the test", g.Who, path),
-		own, "  if the test may change that file, add --allow " + path,
+		own, "  if the test may change that file, add --allow " + path, "  see: " + manual.Command("docs/explanations/files.md"),
 	}
 }

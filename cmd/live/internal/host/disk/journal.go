@@ -86,7 +86,7 @@ func (j Journal) Shared() string {
 // placeOf returns what two runs must have in common to meet at a file. That is its folder, which a program may list, unless all
 // programs use that folder.
 func placeOf(path string) string {
-	if dir := filepath.Dir(path); !slices.Contains([]string{filepath.Clean(os.TempDir()), "/tmp", "/var/tmp"}, dir) {
+	if dir := filepath.Dir(path); !slices.Contains([]string{filepath.Clean(os.TempDir()), "/tmp", "/var/tmp", "/dev/shm"}, dir) {
 		return dir
 	}
 	return path
