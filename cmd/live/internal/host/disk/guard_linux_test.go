@@ -191,3 +191,20 @@ func TestKeptFiles(t *testing.T) {
 		m.end()
 	}
 }
+
+// TestLayerOverItself has the folder of the keeper below a layer, as it is in /tmp.
+func TestLayerOverItself(t *testing.T) {
+	m := newMachine(t, sandbox.OwnNetwork)
+	m.temporary = filepath.Join(m.temporary, "test")
+	if err := os.Mkdir(m.temporary, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	m.layers.Over = append(m.layers.Over, filepath.Dir(m.temporary))
+	if printed, stopped := m.run("echo new >data/old && chmod 0 data", nil, nil); printed+stopped != "" {
+		t.Errorf("it has printed %q. %s", printed, stopped)
+	}
+	if left, _ := filepath.Glob(m.temporary + "/n*"); left != nil {
+		t.Errorf("the keeper has left %q", left)
+	}
+	m.end()
+}

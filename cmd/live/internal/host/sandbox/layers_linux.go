@@ -3,6 +3,7 @@ package sandbox
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"golang.org/x/sys/unix"
@@ -16,7 +17,9 @@ func (n Network) cover(l Layers) (covered []string, err error) {
 	}
 	// A descriptor still leads to the real file when a layer hides its path. It also needs no escapes in the options of a mount.
 	real := make(map[string]string)
-	for _, path := range slices.Concat(l.Over, l.Except, []string{n.layersDir()}) {
+	dir := filepath.Dir(string(n))
+	l.Except = append(l.Except, dir) // or the keeper could not remove its files
+	for _, path := range slices.Concat(l.Over, l.Except) {
 		fd, err := unix.Open(path, unix.O_PATH|unix.O_CLOEXEC, 0)
 		if err != nil {
 			return nil, fmt.Errorf("opening %s: %w", path, err)
@@ -24,8 +27,9 @@ func (n Network) cover(l Layers) (covered []string, err error) {
 		defer unix.Close(fd)
 		real[path] = fmt.Sprint("/proc/self/fd/", fd)
 	}
+	byDescriptor := Network(filepath.Join(real[dir], filepath.Base(string(n))))
 	for i, path := range l.Over {
-		if mountLayer(real[path], fmt.Sprint(real[n.layersDir()], "/", i), path) == nil {
+		if mountLayer(real[path], byDescriptor.Layer(i), path) == nil {
 			covered = append(covered, path)
 		}
 	}
