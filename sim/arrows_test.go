@@ -40,6 +40,7 @@ var arrows = []struct {
 	{"sim/support/tables", []string{"model", "sim/decode", "sim/rows", "sim/support/sqltext"}},
 	{"sim/support/lake/...", []string{"sim/decode", "sim/support/lake/internal/..."}},
 	{"sim/support/keeper", []string{"sim/support/scratch"}},
+	{"sim/support/fit", []string{"sim/support/secret"}},
 	{"sim/support/logline", []string{"sim/support/fit", "sim/support/secret"}},
 	{"sim/support/replication", []string{"model"}},
 	{"sim/support/health", []string{"model"}},

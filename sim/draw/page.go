@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 //go:embed page.html
@@ -57,7 +58,7 @@ func (p Page) WriteHTML(w io.Writer) error {
 	// The sentences of events are similar: compression makes them ten times smaller.
 	var packed bytes.Buffer
 	z, _ := gzip.NewWriterLevel(&packed, gzip.BestCompression) // the level is a valid one
-	if _, err := z.Write(text); err != nil {
+	if _, err := z.Write(secret.Document(text)); err != nil {
 		return err
 	}
 	if err := z.Close(); err != nil {

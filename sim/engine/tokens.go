@@ -1,6 +1,10 @@
 package engine
 
 import (
+	"maps"
+	"slices"
+	"strings"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
@@ -10,10 +14,26 @@ func HideTokens(e *model.Event) {
 	if e.Op == model.HTTP {
 		e.Key, e.Place = secret.Tokens(e.Key), secret.Tokens(e.Place)
 	}
-	e.Err, e.Note = secret.Text(e.Err), secret.Text(e.Note)
+	e.Err, e.Note = secret.URLs(e.Err), secret.URLs(e.Note)
 }
 
 // WithoutTokens replaces what looks like a token in the path or query of each URL in a text: 16 or more characters
 // that are not plain words. Web hooks have their secret there. The same token always gets the same short digest, so
-// that different places stay different. Under `live exec`, it also hides the credentials of the command line.
-func WithoutTokens(text string) string { return secret.Text(text) }
+// that different places stay different.
+func WithoutTokens(text string) string { return secret.URLs(text) }
+
+// KeepNames tells package secret that the topics, groups and tables of some events stay readable, even if a variable has their name.
+func KeepNames(events []model.Event) {
+	names := make(map[string]bool)
+	for i := range events {
+		e := &events[i]
+		if kind, name, _ := strings.Cut(e.Sink, " "); kind == "table" || kind == "collection" {
+			names[name] = true
+		}
+		names[e.Group] = true
+		for _, p := range e.Parts {
+			names[p.Topic] = true
+		}
+	}
+	secret.Keep(slices.Collect(maps.Keys(names))...)
+}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -89,6 +90,7 @@ func (s Samples) read() (all []template, err error) {
 		}
 		headers = append(headers, tap.Header{Key: text[:at], Value: []byte(text[at+1:])})
 	}
+	var parts [][]byte
 	for i := range all {
 		t := &all[i]
 		t.headers = append(slices.DeleteFunc(t.headers, func(own tap.Header) bool {
@@ -97,7 +99,12 @@ func (s Samples) read() (all []template, err error) {
 		if s.Key != "" {
 			t.setKey(s.Key)
 		}
+		parts = append(parts, t.key, t.value)
+		for _, h := range t.headers {
+			parts = append(parts, h.Value)
+		}
 	}
+	secret.LearnSamples(parts...)
 	return all, nil
 }
 

@@ -205,3 +205,20 @@ func (t Template) Names() (all []string) {
 
 // String returns the [Template.Names] in one line.
 func (t Template) String() string { return strings.Join(t.Names(), ", ") }
+
+// usualHeader fits the headers that say nothing about a caller.
+var usualHeader = regexp.MustCompile(`(?i)^(content-|accept|user-agent$|cache-control$|connection$)`)
+
+// Data returns the parts of the requests that are samples: their bodies, queries and headers.
+func (t Template) Data() (all [][]byte) {
+	for _, r := range append([]Template{t}, t.Later...) {
+		_, query, _ := strings.Cut(r.Path, "?")
+		all = append(all, []byte(r.Body), []byte(query))
+		for name, values := range r.Header {
+			if !usualHeader.MatchString(name) {
+				all = append(all, []byte(strings.Join(values, "\n")))
+			}
+		}
+	}
+	return all
+}

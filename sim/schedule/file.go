@@ -1,11 +1,14 @@
 package schedule
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // The endings of the two files of a saved run, which have the same name: the schedule, and the history as JSON
@@ -37,15 +40,21 @@ func (s Schedule) Save(path string) error {
 	if _, err := Parse(strings.NewReader(text)); err != nil {
 		return fmt.Errorf("saving schedule %s: %w", path, err)
 	}
-	return WriteFile(path, func(w io.Writer) error {
-		_, err := io.WriteString(w, text)
-		return err
-	})
+	return WriteUnfiltered(path, []byte(text))
 }
 
-// WriteFile writes a file completely or not at all: it writes a temporary file in the same folder and renames it.
+// WriteFile is [WriteUnfiltered] for a result. It hides credentials and the values of samples.
+func WriteFile(path string, write func(io.Writer) error) error {
+	var content bytes.Buffer
+	if err := write(&content); err != nil {
+		return fmt.Errorf("saving %s: %w", path, err)
+	}
+	return WriteUnfiltered(path, secret.Document(content.Bytes()))
+}
+
+// WriteUnfiltered writes a file completely or not at all: it writes a temporary file in the same folder and renames it.
 // An existing file is replaced.
-func WriteFile(path string, write func(io.Writer) error) (err error) {
+func WriteUnfiltered(path string, content []byte) (err error) {
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
 	if err != nil {
 		return fmt.Errorf("saving %s: %w", path, err)
@@ -57,7 +66,7 @@ func WriteFile(path string, write func(io.Writer) error) (err error) {
 			err = fmt.Errorf("saving %s: %w", path, err)
 		}
 	}()
-	if err = write(f); err != nil {
+	if _, err = f.Write(content); err != nil {
 		return err
 	}
 	const readable = 0o644 // CreateTemp makes files that only their owner can read

@@ -59,5 +59,5 @@ func (send sender) askForRefusal(req *http.Request) (resp *http.Response, descri
 		return nil, ""
 	}
 	oneLine := strings.Join(strings.Fields(string(body)), " ")
-	return resp, strings.TrimSpace(fmt.Sprintf("%s %.60s", resp.Status, model.Printable(secret.Line(oneLine))))
+	return resp, strings.TrimSpace(fmt.Sprintf("%s %.60s", resp.Status, model.Printable(secret.Forms(oneLine))))
 }

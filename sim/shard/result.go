@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // The verdicts of a [Result].
@@ -75,7 +76,7 @@ type Answer struct {
 
 // Save writes the result into a folder, completely or not at all.
 func (r Result) Save(dir string) error {
-	if err := os.MkdirAll(dir, 0o777); err != nil {
+	if err := secret.MakeFolder(dir); err != nil {
 		return err
 	}
 	r.Version = version

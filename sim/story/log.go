@@ -12,7 +12,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/logline"
-	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // How much of the log a story has.
@@ -53,7 +52,6 @@ func (t teller) log(steps trace.Steps) (lines []Line) {
 		}
 		if rank := t.rank(e, text, steps); rank > 0 {
 			usual[logline.Pattern(text)] = true // no echoes
-			text = secret.Text(secret.Line(text))
 			all = append(all, candidate{Line{Here: "log: " + fit.Cut(text, longestLog), Log: true, Seq: e.Seq, Source: cmp.Or(e.Source, caller(e.Note))}, rank})
 		}
 	}

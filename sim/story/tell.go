@@ -186,4 +186,4 @@ func (t teller) short(text string) string {
 var hash = lazy.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{32,}\b`)
 
 // shown returns text of a program without control characters and credentials.
-func shown(text string) string { return model.Printable(secret.Known(text)) }
+func shown(text string) string { return model.Printable(secret.Hide(text)) }

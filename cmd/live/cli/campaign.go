@@ -111,8 +111,7 @@ type reportLine struct {
 	failed   *sim.Failure // nil: none
 	asked    string       // Questions as text
 	schedule string       // the file that Again runs, "" for none
-	// published is replay without its credentials, for pages and JUnit.
-	replay, published replayer
+	replay   replayer
 }
 
 // reportOf returns the line of a campaign. Its page will be at path.

@@ -99,6 +99,6 @@ func (r replayer) of(file string) string {
 }
 
 // problemsText lists problems with their causes and replay commands. It begins with "at least" if the table is not complete.
-func (l reportLine) problemsText(all []sim.Problem, again replayer) string {
-	return (&sim.Report{Problems: all, Table: l.Table, Failure: l.failed}).ProblemsText(screen.Width(), again.of)
+func (l reportLine) problemsText(all []sim.Problem) string {
+	return (&sim.Report{Problems: all, Table: l.Table, Failure: l.failed}).ProblemsText(screen.Width(), l.replay.of)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/report"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // words are what a command adds to the result of a campaign.
@@ -29,12 +30,12 @@ type words struct {
 }
 
 // result returns what people are shown of a campaign.
-func (l reportLine) result(out *campaign.Outcome, w words, again replayer) report.Result {
+func (l reportLine) result(out *campaign.Outcome, w words) report.Result {
 	var world sim.World
 	if out.Failed != nil {
 		world = out.Failed.World
 	}
-	r := out.Result(world, screen.Width(), again.of)
+	r := out.Result(world, screen.Width(), l.replay.of)
 	r.Title, r.Page, r.Open = w.title, l.Report, strings.TrimSpace(l.Interrupted.Lines()+"\n"+l.asked)
 	if l.Markdown != "" {
 		r.Notes = append(r.Notes, "hops, as Markdown: "+l.Markdown)
@@ -59,7 +60,7 @@ func (l reportLine) result(out *campaign.Outcome, w words, again replayer) repor
 		r.Open = strings.TrimSpace(r.Open + "\n" + account)
 	case broken:
 		l.explain(&r, w.seen)
-		r.Verdict, r.Replay = w.verdict+l.when(), again.of(l.schedule)
+		r.Verdict, r.Replay = w.verdict+l.when(), l.replay.of(l.schedule)
 		r.Problems[0].Seen, r.Problems[0].Replay = r.Failure.Seen+"\n"+r.Failure.Offers, r.Replay
 		r.Logged = append(r.Logged, left(l.File, l.Page))
 	default:
@@ -109,26 +110,23 @@ func (l reportLine) took() string {
 // report prints the end of a campaign, writes its page, its log and GitHub's summary, and returns the exit status. whole is
 // the line that contains l.
 func (p *program) report(out *campaign.Outcome, w words, whole any, l reportLine) error {
-	published := l.result(out, w, cmp.Or(l.published, l.replay))
-	p.reported = reported{w.title, published.Whole(), whole}
-	sim.Summarize(w.title, published.Log())
+	result := l.result(out, w)
+	p.reported = reported{w.title, result.Whole(), whole}
+	sim.Summarize(w.title, result.Log())
 	if l.Verdict == held && l.asked != "" {
 		sim.Annotate(p.err, w.title, l.asked) // GitHub reads both streams, and standard output may be JSON
 	}
 	var err error
 	for _, path := range slices.Compact([]string{l.TablePage, l.Report}) {
 		if path != "" { // before the screen: Ctrl-C may have ended the reader of the output
-			err = cmp.Or(err, exit.Failed(cmp.Or(os.MkdirAll(filepath.Dir(path), 0o777), schedule.WriteFile(path, published.WriteHTML))))
+			err = cmp.Or(err, exit.Failed(cmp.Or(secret.MakeFolder(filepath.Dir(path)), schedule.WriteFile(path, result.WriteHTML))))
 		}
 	}
 	if l.Markdown != "" {
-		err = cmp.Or(err, exit.Failed(os.WriteFile(l.Markdown, []byte(l.Table.Flow.Markdown()), 0o666)))
+		err = cmp.Or(err, exit.Failed(os.WriteFile(l.Markdown, []byte(secret.Hide(l.Table.Flow.Markdown())), 0o666)))
 	}
-	shown, printed := published, p.console.finish(published.Log())
-	if l.published != l.replay && l.Verdict == broken {
-		shown = l.result(out, w, l.replay)
-	}
-	err = cmp.Or(p.say(whole, p.screenOf(shown, printed)), err)
+	printed := p.console.finish(result.Log())
+	err = cmp.Or(p.say(whole, p.screenOf(result, printed)), err)
 	return errors.Join(err, exit.With(map[string]int{broken: exit.Broken, notTested: exit.Undecided}[l.Verdict], nil))
 }
 

@@ -28,7 +28,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
-	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // longWait is a variable for the tests, which have many programs that lose records.
@@ -129,7 +128,7 @@ func (p *program) execCommand() *cobra.Command {
 				err = p.exec(c.Context(), &t, o, repeated(c))
 			}
 			if err != nil && p.reported.line == nil && harness.In(err) == nil { // see [program.reportFailedExec]
-				talk.finish(secret.Known(err.Error()))
+				talk.finish(err.Error())
 			}
 			return err
 		},
@@ -285,7 +284,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 	case setting != nil && setting.Wrong:
 		return exit.Wrong("%s", sim.WithFlags(err))
 	case errors.Is(err, sim.ErrNotTested) || diagnosis.HasUnservedRequest():
-		return p.reportExec(t, campaign.Untestable(secret.Known(explained(diagnosis.Explain(err), err))), again)
+		return p.reportExec(t, campaign.Untestable(explained(diagnosis.Explain(err), err)), again)
 	default:
 		return exit.Failed(errors.New(explained(diagnosis.Explain(err), err)))
 	}

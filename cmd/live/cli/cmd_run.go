@@ -46,7 +46,7 @@ func (p *program) runCommand() *cobra.Command {
 			if err := f.check(c.Flags()); err != nil {
 				return err
 			}
-			f.again, f.counted = shell(repeated(c)...)+" ", slices.ContainsFunc([]string{"crashes", "pauses", "outages"}, c.Flags().Changed)
+			f.again, f.counted = p.pasteable(repeated(c))+" ", slices.ContainsFunc([]string{"crashes", "pauses", "outages"}, c.Flags().Changed)
 			if len(args) == 1 {
 				if !c.Flags().Changed("seed") {
 					f.Seed = 1 // as in the test

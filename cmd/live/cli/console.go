@@ -91,7 +91,7 @@ func hasMark(path, mark string) bool {
 func (c *console) tell(phase string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.phase = secret.Known(phase)
+	c.phase = secret.Hide(phase)
 	c.draw()
 }
 
@@ -138,7 +138,7 @@ const firstRuns = "first runs, without faults"
 // warn prints what the user should know now.
 func (c *console) warn(text string) {
 	if !clock.Left() { // or the test begins again, and says it then
-		c.print(c.err, "live: "+secret.Known(text))
+		c.print(c.err, "live: "+text)
 	}
 }
 
@@ -156,7 +156,7 @@ func (c *console) print(to io.Writer, text string) {
 func (c *console) note(text string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.log(secret.Known(text))
+	c.log(text)
 }
 
 // saveOutput adds the output of a failed start to the log. It returns a line that says so, after a newline, or "" if none is saved.
@@ -186,7 +186,7 @@ func (c *console) save() {
 		}
 	}
 	if c.file != nil {
-		_, _ = c.file.Write(c.unsaved)
+		_, _ = c.file.WriteString(secret.Hide(string(c.unsaved)))
 		c.unsaved = nil
 	}
 }

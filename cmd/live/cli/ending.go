@@ -20,7 +20,6 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // withTimeout adds the flag --timeout. It must run after the file of options is read.
@@ -53,7 +52,7 @@ func (p *program) endExec(ctx context.Context, t *exec.Program, out *campaign.Ou
 		cut.Open = t.WaitStatus.All()
 		for _, lines := range [][]string{cut.Open, cut.Unconfirmed} {
 			for i, line := range lines {
-				lines[i] = secret.Known(plainWords(t, line))
+				lines[i] = plainWords(t, line)
 			}
 		}
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
-	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // withBuild lets exec build its programs first. It must run after the file of options is read, and before the clock jumps.
@@ -46,7 +45,7 @@ func (p *pipeline) builds(top string) []exec.Build {
 func (p *program) build(ctx context.Context, all []exec.Build, variables []string) error {
 	for _, b := range all {
 		if !p.json {
-			fmt.Fprintln(p.err, "live: build:", strings.TrimSpace(secret.Command(b.Command)[0]))
+			fmt.Fprintln(p.err, "live: build:", strings.TrimSpace(b.Command))
 		}
 		if err := b.Run(ctx, variables); err != nil {
 			return err

@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // The values of --clock.
@@ -39,7 +40,8 @@ func (p *program) addClockFlagAndReexec(c *cobra.Command, s *exec.StartOptions) 
 		if s.WhyRealClock = whyRealClock(c.Flags(), s); s.WhyRealClock == "" {
 			// The context is without --timeout, which the other process has too.
 			status, err := clock.Run(c.Root().Context(), &osexec.Cmd{
-				Path: "/proc/self/exe", Args: append([]string{os.Args[0]}, p.args...), Env: variables, Stdin: os.Stdin, Stdout: p.out, Stderr: p.err,
+				Path: "/proc/self/exe", Args: append([]string{os.Args[0]}, p.args...), Env: variables, Stdin: os.Stdin,
+				Stdout: secret.Unfiltered(p.out), Stderr: secret.Unfiltered(p.err),
 			})
 			why, unavailable := errors.AsType[clock.Unavailable](err)
 			if !unavailable {

@@ -49,7 +49,7 @@ func (p *program) withConfig(c *cobra.Command, t *exec.Program, o *campaign.Opti
 			several.warnings = []string{fmt.Sprintf("%s is not used, because the command line names a program. To use its claims and "+
 				"settings, add --config %[1]s. To ignore it without this warning, add --config ''", usualConfig)}
 		}
-		if *path != "" {
+		if p.commandIsInFile = len(args) == 0; *path != "" {
 			if args, err = readConfig(c, *path, args, several); err != nil {
 				return exit.Wrong("%w", err)
 			}

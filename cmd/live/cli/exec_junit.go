@@ -21,6 +21,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 	"github.com/hopcheck/hopcheck/sim/support/release"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // reported is the end of a campaign, as [program.report] has printed it.
@@ -51,7 +52,7 @@ func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Opt
 		}
 		suite, path := suiteOf(statedClaims(t.Hop), p.reported, err), cmp.Or(*flag, filepath.Join(t.Out, "junit.xml"))
 		suite.Seconds = milli(clock.RealSince(began).Seconds())
-		return cmp.Or(os.MkdirAll(filepath.Dir(path), 0o777), schedule.WriteFile(path, suite.Write))
+		return cmp.Or(secret.MakeFolder(filepath.Dir(path)), schedule.WriteFile(path, suite.Write))
 	}
 	p.misused = func(args []string) {
 		findResults(c, args)
@@ -98,7 +99,7 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 		case slices.Contains(l.Broken, name):
 			test.Failure = failureOf(l.witnesses[name], r.text)
 		case len(problems) > 0:
-			test.Failure = failureOf(l.witnesses[name], l.problemsText(problems, l.published))
+			test.Failure = failureOf(l.witnesses[name], l.problemsText(problems))
 		case l.Verdict == broken:
 			test.Skipped = junit.Because("the test ended at another failure")
 		case l.Verdict != held:

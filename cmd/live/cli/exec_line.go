@@ -126,10 +126,9 @@ func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, aga
 	if out.Runs == 0 {
 		l.schedule = ""
 	}
-	l.replay = replayer{shell(again...), " -- " + shell(t.Command...)}
-	l.published = replayer{shell(secret.Command(again...)...), " -- " + shell(secret.Command(t.Command...)...)}
-	if t.Members != nil { // the file has their commands
-		l.replay, l.published = replayer{shell(again...), ""}, replayer{shell(secret.Command(again...)...), ""}
+	l.replay = replayer{before: p.pasteable(again)}
+	if fileHidesSecret := p.commandIsInFile && !slices.Equal(secret.Command(t.Command...), t.Command); t.Members == nil && !fileHidesSecret {
+		l.replay.after = " -- " + p.pasteable(t.Command)
 	}
 	l.Again = l.replay.of(l.schedule)
 	l.Witness = plainWords(t, l.Witness)

@@ -6,6 +6,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -19,6 +20,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 	"github.com/hopcheck/hopcheck/sim/support/manual"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // Main runs the command that the program's arguments name, with the worlds of this module and your own. It does
@@ -46,7 +48,7 @@ type streams struct{ out, err io.Writer }
 
 // run runs the command in args and returns its exit status.
 func run(ctx context.Context, args []string, to streams) int {
-	p := &program{streams: to, args: args}
+	p := &program{streams: to, args: args, shellVariables: os.Environ()}
 	root := p.root()
 	defer keepConfig(root)()
 	command, rest, _ := root.Find(args)
@@ -58,13 +60,16 @@ func run(ctx context.Context, args []string, to streams) int {
 		}
 	}
 	root.SetOut(to.out)
-	root.SetErr(to.err)
+	if slices.Contains([]string{"exec", "run", "audit"}, command.Name()) { // others print logins on request, as env does
+		p.streams = streams{secret.Writer{To: to.out}, secret.Writer{To: to.err}}
+	}
+	root.SetErr(p.err)
 	var status int
 	if failure := harness.Call(command.CommandPath(), func() error {
 		status = exit.Run(ctx, root, args)
 		return nil
 	}); failure != nil {
-		fmt.Fprintln(to.err, "live:", failure)
+		fmt.Fprintln(p.err, "live:", failure)
 		return exit.NotRun
 	}
 	if status == exit.Misused && command.Name() == "exec" && p.misused != nil {
@@ -82,6 +87,9 @@ type program struct {
 	args []string // the command line
 	json bool
 	dir  string
+	// A replay line refers to the variables that the command began with, and to a file that has the command of the program.
+	shellVariables  []string
+	commandIsInFile bool
 
 	console  *console // of a campaign
 	reported reported
@@ -106,7 +114,7 @@ func (p *program) root() *cobra.Command {
 	}
 	root.PersistentFlags().BoolVar(&p.json, "json", false, "print one JSON object a line")
 	root.PersistentFlags().Var(configFlag{}, "command-config", "client.properties with the login at your own Kafka cluster")
-	root.AddCommand(p.initCommand(), withShortHelp(p.execCommand()), p.withTile(p.auditCommand()), p.runCommand(), p.mergeCommand(),
+	root.AddCommand(p.initCommand(), withShortHelp(p.execCommand()), withSecrets(p.withTile(p.auditCommand())), withSecrets(p.runCommand()), p.mergeCommand(),
 		p.upCommand(), p.downCommand(), p.statusCommand(), p.envCommand(), p.aclCommand(), p.cleanCommand(),
 		p.labCommand(), p.parityCommand(), p.processCommand())
 	return root

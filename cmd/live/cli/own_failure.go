@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
@@ -23,7 +22,7 @@ import (
 func failedLine(kind string, err error, path string) reportLine {
 	return reportLine{
 		Kind: kind, Version: release.Number(),
-		Verdict: notTested, Why: secret.Known(err.Error()), Failed: harness.In(err).Part, Report: path,
+		Verdict: notTested, Why: err.Error(), Failed: harness.In(err).Part, Report: path,
 	}
 }
 
@@ -33,7 +32,7 @@ func (p *program) reportOwnFailure(title, log string, whole any, l reportLine) e
 	r := report.Result{Title: title, Kind: report.Unknown, Verdict: notTested + ", because " + l.Failed + " has failed", Open: l.Why}
 	p.reported = reported{title, l.Why, whole}
 	sim.Summarize(title, r.Log())
-	unwritten := cmp.Or(os.MkdirAll(filepath.Dir(l.Report), 0o777), schedule.WriteFile(l.Report, r.WriteHTML))
+	unwritten := cmp.Or(secret.MakeFolder(filepath.Dir(l.Report)), schedule.WriteFile(l.Report, r.WriteHTML))
 	if p.console == nil {
 		p.continueLog(log)
 	}

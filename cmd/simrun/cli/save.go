@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // pageEnding ends the name of the picture beside a schedule.
@@ -26,6 +27,9 @@ func (s *subject) save(dir string) (string, error) {
 // save writes a schedule to dir, with its history and page beside it, and returns the schedule's path. It never
 // leaves a file half written.
 func save(dir string, w sim.World, s schedule.Schedule, h *model.History, property string, table *cover.Table) (string, error) {
+	if err := secret.MakeFolder(dir); err != nil {
+		return "", err
+	}
 	file, err := sim.SaveSchedule(dir, s)
 	if err != nil {
 		return "", err

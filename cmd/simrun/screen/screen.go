@@ -17,6 +17,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // Width returns how many columns lines may have: those of the terminal, or 100 without one.
@@ -32,7 +33,7 @@ var Width = sync.OnceValue(func() int {
 
 // Terminal reports whether w is a terminal that can show colours and rewrite a line.
 func Terminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
+	f, ok := secret.Unfiltered(w).(*os.File)
 	if !ok || os.Getenv("TERM") == "dumb" {
 		return false
 	}

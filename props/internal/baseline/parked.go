@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/list"
 	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
@@ -61,12 +62,13 @@ func parseState(text string) (all []condition) {
 	return all
 }
 
-// inState reports whether a row fits all conditions. A history has only the digest of a long text, and MySQL has 1 for true.
+// inState reports whether a row fits all conditions. A history has only the digest of a long or private text, and MySQL has 1 for true.
 func inState(f fields, all []condition) bool {
 	return all != nil && list.All(all, func(c condition) bool {
 		has := f[c.field]
 		equal := list.Any(c.values, func(v string) bool {
-			return has == v || has == fmt.Sprintf("#%.4x", sha256.Sum256([]byte(v))) || has+v == "1true" || has+v == "0false"
+			digest := fmt.Sprintf("%.4x", sha256.Sum256([]byte(v)))
+			return has == v || has == "#"+digest || has == model.DigestOfDigits+digest || has+v == "1true" || has+v == "0false"
 		})
 		switch c.op {
 		case "!=", "<>", "is not":

@@ -18,7 +18,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/logline"
-	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // Errors returns a line for each of the most frequent errors in some runs: first those of servers, then those in the log.
@@ -72,7 +71,7 @@ func ofProgram(h *model.History) iter.Seq[*model.Event] {
 // short returns a text as a report may show it.
 func short(text string) string {
 	const most = 200
-	return fit.Cut(model.Printable(secret.Text(secret.Line(text))), most)
+	return fit.Cut(model.Printable(text), most)
 }
 
 // routine are the errors and the commands by which clients find their way. They handle these themselves.

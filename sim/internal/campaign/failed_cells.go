@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // This file gives a quick answer to a user who is mending a bug. A campaign saves the cells of the table in which it has failed, and
@@ -42,7 +43,7 @@ func LoadFailedCells(dir, world string) (c FailedCells) {
 func (r *Report) SaveFailedCells(dir string) error {
 	switch path := failedCellsPath(dir, r.World); {
 	case len(r.FailedCells) > 0:
-		if err := os.MkdirAll(dir, 0o777); err != nil {
+		if err := secret.MakeFolder(dir); err != nil {
 			return err
 		}
 		return schedule.WriteFile(path, func(w io.Writer) error { return json.NewEncoder(w).Encode(r.FailedCells) })

@@ -3,7 +3,6 @@ package campaign
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/story"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/manual"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // This file has the list of problems as users see it, after a campaign that keeps going. problems.go finds them.
@@ -47,7 +47,7 @@ type CellName struct {
 func (r *Report) SaveProblems(dir string) error {
 	for i, p := range r.Problems {
 		path := fmt.Sprintf("%s-problem-%d%s", strings.TrimSuffix(SchedulePath(dir, p.Schedule), schedule.Ending), i+1, schedule.Ending)
-		if err := cmp.Or(os.MkdirAll(dir, 0o777), p.Schedule.Save(path)); err != nil {
+		if err := cmp.Or(secret.MakeFolder(dir), p.Schedule.Save(path)); err != nil {
 			return err
 		}
 		r.Problems[i].File = filepath.ToSlash(path)

@@ -6,10 +6,12 @@ import (
 	"os"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/campaign"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/report"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // This file shows the verdict of a campaign: in the log of the test, in its files, and on the pages of GitHub Actions.
@@ -22,9 +24,10 @@ func (c testCampaign) end(t testing.TB, r *campaign.Report) {
 	t.Helper()
 	replay := "" // the command that repeats the failure
 	if f := r.Failure; f != nil {
+		engine.KeepNames(f.Result.History.Events())
 		path, err := c.saveSchedule(f)
 		if err != nil {
-			t.Fatalf("%s\nsaving the schedule: %v", f.Message("not saved"), err)
+			t.Fatalf("%s\nsaving the schedule: %v", secret.Hide(f.Message("not saved")), err)
 			return
 		}
 		if err := saveHistoryAndPicture(c.World, f); err != nil {
@@ -38,7 +41,7 @@ func (c testCampaign) end(t testing.TB, r *campaign.Report) {
 	if isReplayThatHeld := c.Replay != nil && r.Failure == nil; !isReplayThatHeld {
 		Summarize(t.Name(), result.Log())
 	}
-	text := "\n" + result.Screen(campaign.ShownColumns, linesOfGoTest, nil)
+	text := "\n" + secret.Hide(result.Screen(campaign.ShownColumns, linesOfGoTest, nil))
 	if r.Conclusion.Status != verdict.Held {
 		t.Fatal(text)
 		return
@@ -53,7 +56,7 @@ func (c testCampaign) end(t testing.TB, r *campaign.Report) {
 func warnOfUnknownVerdict(test string, result report.Result) {
 	why := cmp.Or(result.Open, "\n"+result.Verdict)
 	if !testing.Verbose() { // the log of a test that passes is not shown
-		fmt.Printf("warning: the verdict of %s is unknown%s\n", test, why)
+		fmt.Printf("warning: the verdict of %s is unknown%s\n", test, secret.Hide(why))
 	}
 	Annotate(os.Stdout, test, why)
 }

@@ -6,6 +6,8 @@ import (
 	"os"
 	"regexp"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // This file shows verdicts on the pages of GitHub Actions. Elsewhere it does nothing.
@@ -26,7 +28,7 @@ func Summarize(test, text string) {
 	for strings.Contains(text, fence) { // the text must not end its block
 		fence += "`"
 	}
-	fmt.Fprintf(f, "### %s\n%s\n%s\n%[2]s\n", markup.ReplaceAllString(test, `\$0`), fence, text)
+	fmt.Fprintf(f, "### %s\n%s\n%s\n%[2]s\n", markup.ReplaceAllString(test, `\$0`), fence, secret.Hide(text))
 }
 
 // Annotate writes a warning that GitHub Actions shows beside a job that has passed, if the test runs there: see
@@ -37,7 +39,7 @@ func Annotate(to io.Writer, test, warning string) {
 	}
 	escaped := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace
 	title := strings.NewReplacer(":", "%3A", ",", "%2C").Replace(escaped(test))
-	fmt.Fprintf(to, "::warning title=%s::%s\n", title, escaped(strings.TrimSpace(warning)))
+	fmt.Fprintf(to, "::warning title=%s::%s\n", title, escaped(secret.Hide(strings.TrimSpace(warning))))
 }
 
 // markup matches the characters that have a meaning in Markdown.

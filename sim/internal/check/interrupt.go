@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/campaign"
 	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // This file ends a test at Ctrl-C, at another signal, or shortly before -timeout, so that it still reports what it has found.
@@ -82,6 +83,6 @@ func showAtTerminal(text string) {
 	}
 	if terminal, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {
 		defer terminal.Close()
-		fmt.Fprintf(terminal, "\n%s\n", text)
+		fmt.Fprintf(terminal, "\n%s\n", secret.Hide(text))
 	}
 }

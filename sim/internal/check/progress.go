@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/campaign"
 	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/support/report"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // This file prints to stderr while a long campaign runs: a progress line now and then, and each question as soon as it is open.
@@ -19,7 +20,7 @@ func newQuestionPrinter(test string) func(props.Question) {
 	return func(q props.Question) {
 		if !asked[q.Asks] {
 			asked[q.Asks] = true
-			fmt.Fprintf(os.Stderr, "hopcheck: %s: a question is open, and the test goes on: %s\n", test, q.Asks)
+			fmt.Fprintf(os.Stderr, "hopcheck: %s: a question is open, and the test goes on: %s\n", test, secret.Hide(q.Asks))
 		}
 	}
 }

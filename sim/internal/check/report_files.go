@@ -1,13 +1,11 @@
 package check
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -19,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 	"github.com/hopcheck/hopcheck/sim/support/report"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // This file writes the files that show a result. The report of a test is a page, a log and JSON. A failure also has the history of its
@@ -62,13 +61,13 @@ func saveReport(t testing.TB, result *report.Result, r *campaign.Report) {
 		return
 	case *reportFlag != "" && *replayFlag == "":
 		base = filepath.Join(*reportFlag, scenario.NameOf(t))
-		err = os.MkdirAll(*reportFlag, 0o777)
+		err = secret.MakeFolder(*reportFlag)
 	case r.Interrupted != nil:
 		base = filepath.Join(failuresFolder, scenario.NameOf(t)+interruptedEnding)
-		err = makeFailuresFolder()
+		err = secret.MakeFolder(failuresFolder)
 	case r.Failure != nil:
 		base = filepath.Join(failuresFolder, scenario.NameOf(t)+reportEnding)
-		err = makeFailuresFolder()
+		err = secret.MakeFolder(failuresFolder)
 	default:
 		return
 	}
@@ -99,10 +98,6 @@ func writeReportFiles(base, test string, result *report.Result, r *campaign.Repo
 	return schedule.WriteFile(base+".json", func(w io.Writer) error { return json.NewEncoder(w).Encode(withOwner) })
 }
 
-func makeFailuresFolder() error {
-	return cmp.Or(os.MkdirAll(failuresFolder, 0o777), os.WriteFile(filepath.Join(failuresFolder, ".gitignore"), []byte("*\n"), 0o666))
-}
-
 // pictureBase returns the path of the history and the picture of a failure, without an ending.
 func pictureBase(s schedule.Schedule) string {
 	return filepath.Join(failuresFolder, fmt.Sprintf("%s-%d", s.World, s.Seed))
@@ -112,7 +107,7 @@ func pictureBase(s schedule.Schedule) string {
 func saveHistoryAndPicture(w scenario.World, f *campaign.Failure) error {
 	base := pictureBase(f.Schedule)
 	h := f.Result.History
-	if err := makeFailuresFolder(); err != nil {
+	if err := secret.MakeFolder(failuresFolder); err != nil {
 		return err
 	}
 	if err := schedule.WriteFile(base+schedule.HistoryEnding, h.WriteJSONL); err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/campaign"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // This file saves the schedule of a failure. Users commit it, and each later test plays it first, as a regression test.
@@ -35,6 +36,9 @@ func (c testCampaign) saveSchedule(f *campaign.Failure) (string, error) {
 	}
 	s := f.Schedule
 	if f.NotShrunk || c.Rapid.NoFailFile { // in schedulesFolder, the next test would only replay it
+		if err := secret.MakeFolder(failuresFolder); err != nil {
+			return "", err
+		}
 		return campaign.SaveSchedule(failuresFolder, s)
 	}
 	if err := os.MkdirAll(schedulesFolder, 0o777); err != nil {

@@ -3,12 +3,14 @@ package check
 import (
 	"errors"
 	"fmt"
+	"os"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim/internal/campaign"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // This file has the two ways in which a test ends: publish with the report of its campaign, and fail without one.
@@ -24,6 +26,7 @@ type watchedTest struct {
 
 // beginTest is [watchTest] for a test with a campaign. It replaces the results of earlier tests.
 func beginTest(t *testing.T) *watchedTest {
+	secret.LearnVariables(os.Environ())
 	test := watchTest(t)
 	test.campaign.Shard = shardFlag
 	test.nth = campaignsBegun[t] + 1
@@ -67,5 +70,5 @@ func (test *watchedTest) fail(t testing.TB, err error) {
 	if harness.In(err) != nil {
 		err = fmt.Errorf("%w: %w", verdict.ErrNotTested, err)
 	}
-	t.Fatal(err)
+	t.Fatal(secret.Hide(err.Error()))
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 	"github.com/hopcheck/hopcheck/sim/support/testbinary"
 )
 
@@ -48,5 +49,5 @@ func (test *watchedTest) withdraw(t testing.TB) {
 	test.saveUntested(t, err.Error())
 	text := fmt.Sprintf("%s: %v", verdict.NotTested, err)
 	Summarize(t.Name(), text)
-	t.Log(text)
+	t.Log(secret.Hide(text))
 }

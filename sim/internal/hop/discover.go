@@ -53,7 +53,7 @@ func (h Hop) discoverAsStated(name string, play simulate.BaselinePlayer) (Found,
 	if err != nil {
 		return f, err
 	}
-	runs := newDiscoveryRuns(f.Hop, play)
+	runs := newDiscoveryRuns(f.Hop, keepingNames(play))
 	for _, step := range []func(*discoveryRuns, Found) (Found, error){findInput, findEnd, findOutput, findShapes} {
 		f, err = step(runs, f)
 		if errors.Is(err, errNewGroup) { // begin again, and this time do not wait for that group: see groups.go

@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
@@ -101,6 +102,7 @@ func (h Hop) description(t *testing.T, options func() (staging.Description, erro
 	}
 	about.Staging.HasRelay = h.Relay != nil
 	about.Staging.Changes = h.Changes
+	about.Staging.Samples = secret.Samples()
 	about.Staging.Input = &b.InputProfile
 	about.HopDescription = HopDescription{
 		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: w.Processes[0].Replicas, Claims: h.Claims, Without: h.Without,

@@ -4,10 +4,14 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/internal/message"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/request"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // Samples are the user's example records, in Hop.Input. The test copies them, and puts a new ID into each copy.
@@ -15,7 +19,9 @@ import (
 // withSource reads the samples into h.source. They may name the input topic too.
 func (h Hop) withSource() (_ Hop, err error) {
 	h.source, err = input.Load(h.Input, h.Topic, h.makesRecords())
-	if t, wrong := request.Parse(h.Request); errors.Is(err, input.ErrNoID) && wrong == nil && t.HasID() {
+	t, wrong := request.Parse(h.Request)
+	secret.LearnSamples(t.Data()...)
+	if errors.Is(err, input.ErrNoID) && wrong == nil && t.HasID() {
 		// The samples have no place for an ID, but the request has one, as in its path. Put it into the key, which is never sent.
 		keyed := slices.Clone(h.Input)
 		keyed[0].ID = "key"
@@ -58,4 +64,15 @@ func (h Hop) discoverJoin(name string, play simulate.BaselinePlayer) (Found, err
 		err = message.Errorf("%w\n%s", err, note)
 	}
 	return first, err
+}
+
+// keepingNames returns a player that keeps the names of the program's topics, groups and tables readable.
+func keepingNames(play simulate.BaselinePlayer) simulate.BaselinePlayer {
+	return func(w scenario.World, pace simulate.Pace) (*model.History, error) {
+		h, err := play(w, pace)
+		if h != nil {
+			engine.KeepNames(h.Events())
+		}
+		return h, err
+	}
 }

@@ -6,19 +6,21 @@ package fit
 import (
 	"strings"
 	"unicode/utf8"
+
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
-// Cut returns at most so many letters of a text.
+// Cut returns at most so many letters of a text. It hides secrets first, because a part of one could not be found later.
 func Cut(text string, most int) string {
-	if utf8.RuneCountInString(text) <= most {
+	if text = secret.Hide(text); utf8.RuneCountInString(text) <= most {
 		return text
 	}
 	return string([]rune(text)[:max(most-3, 0)]) + "..."
 }
 
-// Wrap breaks a text into lines, at blanks if it can.
+// Wrap breaks a text into lines, at blanks if it can. It hides secrets first, as [Cut] does.
 func Wrap(text string, columns int) (lines []string) {
-	rest := []rune(text)
+	rest := []rune(secret.Hide(text))
 	for len(rest) > columns {
 		end := columns
 		for end > 0 && rest[end] != ' ' {

@@ -40,9 +40,7 @@ func oneLine(text string) string { return strings.Join(strings.Fields(text), " "
 
 // Cut shortens a [Message] to a number of letters. It leaves out the middle, because a wrapped error ends with its cause.
 func Cut(text string, most int) string {
-	if len(text) > most {
-		text = secret.Text(secret.Line(text)) // a part of a credential could not be found later
-	}
+	text = secret.Hide(text) // a part of a value could not be found later
 	letters := []rune(text)
 	if len(letters) <= most {
 		return text

@@ -6,7 +6,12 @@ import (
 	"testing"
 )
 
-func forgetAll(t *testing.T) { t.Cleanup(func() { known.Store(nil) }) }
+func forget() {
+	known.Store(new(knowledge))
+	clear(learned)
+}
+
+func forgetAll(t testing.TB) { t.Cleanup(forget) }
 
 // TestCommand has commands with "|" between their words, and <> around each credential.
 func TestCommand(t *testing.T) {
@@ -40,7 +45,7 @@ func TestKnown(t *testing.T) {
 	Learn("app", "--password=billing", "--api-key", "k3y-0f-0urs", "postgres://u:p%40ss-word@db")
 	LearnVariables([]string{"PWD=/srv/app-1", "DB_SECRET=two long words", "HOOK=https://example.com/invoices2024/hook-s9x7Qp2L"})
 	values := Values()
-	known.Store(nil)
+	forget()
 	Add(values...)
 	for text, want := range map[string]string{
 		"['--password', 'billing'] in group billing": "['--password', '***'] in group billing",
@@ -73,9 +78,9 @@ func TestPlace(t *testing.T) {
 	}
 }
 
-// TestText has a digest that saved histories of simulations have, too.
-func TestText(t *testing.T) {
-	got := Text("POST http://chat/hooks/x7Qp2LmN9vRt4KsB8wZc1HdF failed")
+// TestURLs has a digest that saved histories of simulations have, too.
+func TestURLs(t *testing.T) {
+	got := URLs("POST http://chat/hooks/x7Qp2LmN9vRt4KsB8wZc1HdF failed")
 	if want := "POST http://chat/hooks/#5c765bcfb4c5 failed"; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}

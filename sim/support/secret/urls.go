@@ -28,9 +28,9 @@ func digest(token string) string {
 	return "#" + hex.EncodeToString(sum[:6])
 }
 
-// Text hides what [Known] hides, and what [Tokens] hides in each URL.
-func Text(text string) string {
-	if text = Known(text); !strings.Contains(text, "://") {
+// URLs is [Tokens] for each URL in a text.
+func URLs(text string) string {
+	if !strings.Contains(text, "://") {
 		return text
 	}
 	return urlPath.ReplaceAllStringFunc(text, func(url string) string {
@@ -56,7 +56,8 @@ func Tokens(url string) string {
 // sink gets its name.
 func Place(url string) string {
 	return afterHost(url, func(path string) string {
-		path = replaceKnown(path, func(v Value) string { return digest(v.Text) })
+		k := known.Load()
+		path = replace(path, k.find(path, k.credentials), "")
 		return longWord.ReplaceAllStringFunc(path, func(word string) string {
 			if token := tokenAtEnd(word); token != "" {
 				return strings.TrimSuffix(word, token) + digest(token)

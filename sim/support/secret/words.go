@@ -28,38 +28,48 @@ const (
 	value = `(?:\\"(?P<value>[^"]+)\\"|"(?P<value>(?:[^"\\]|\\.)+)"|'(?P<value>[^']+)'|` + scheme + `(?P<value>[^\s"'\\;&]+))`
 )
 
-// forms are the ways to write a credential in one word. That may be a command of the shell, or an HTTP request.
-var forms = compile(
-	`(?is)^(?:--header=(?:[\w.-]+=)?|-+)`+credential+`=`+scheme+`(?P<value>.+)`, // the rest of the word, with its blanks
-	`(?i)(?:^|[^\w.-])`+credential+`(?:=| = |["']: *)`+value,
-	`(?im)(?:^|["'=])`+credential+`: +`+scheme+`(?P<value>[^"'\r\n]+)`,
-	`(?i)(?:^|\s)--?`+credential+` +`+value,
-	`(?i)\b(?P<name>bearer) +(?P<value>[\w.~+/=-]{8,})`,
-	`(?i)[?&](?P<name>key|code)=(?P<value>[^\s"'&#]+)`,
+// form is a way to write a credential in one word or line. That may be a command of the shell, or an HTTP request.
+type form struct {
+	signs   []string // a text that has the form has one of these, in lower case. They are much faster to find
+	pattern *regexp.Regexp
+}
+
+func formOf(signs, pattern string) form {
+	return form{strings.Fields(signs), regexp.MustCompile(pattern)}
+}
+
+// named are the signs of credential.
+const named = "pass pw sig auth secret token credential cookie user.info user_info key"
+
+var forms = []form{
+	formOf(named, `(?i)(?:^|[^\w.-])`+credential+`(?:=| = |\\?["']: *)`+value),
+	formOf(named, `(?im)(?:^|["'=])`+credential+`: +`+scheme+`(?P<value>[^"'\r\n]+)`),
+	formOf(named, `(?i)(?:^|\s)--?`+credential+` +`+value),
+	formOf("bearer", `(?i)\b(?P<name>bearer) +(?P<value>[\w.~+/=-]{8,})`),
+	formOf("key= code=", `(?i)[?&](?P<name>key|code)=(?P<value>[^\s"'&#]+)`),
 	// Logins: in a URL, in the address for Go's MySQL driver, and for the usual commands of --sink.
-	`://(?P<name>[^\s"'/:]*):(?P<value>[^\s"'/]+)@`,
-	`(?i)https?://(?P<value>[^\s"'/:@]{12,}):?@`,
-	`(?P<name>\w+):(?P<value>[^\s"']+)@(?:tcp|unix)\(`,
-	`\b(?:mysql|mariadb)\b[^|;&\n]*? (?P<name>-p)`+value,
-	`\b(?:redis-cli\b[^|;&\n]*? (?P<name>-a)|(?:mongosh|cqlsh)\b[^|;&\n]*? (?P<name>-p)) +`+value,
-	`\bcurl\b[^|;&\n]*? (?:-u|--user) +["']?(?P<name>[^\s:]*):(?P<value>[^\s"']+)`,
+	formOf("@", `://(?P<name>[^\s"'/:]*):(?P<value>[^\s"'/]+)@`),
+	formOf("@", `(?i)https?://(?P<value>[^\s"'/:@]{12,}):?@`),
+	formOf("@tcp( @unix(", `(?P<name>\w+):(?P<value>[^\s"']+)@(?:tcp|unix)\(`),
+	formOf("mysql mariadb", `\b(?:mysql|mariadb)\b[^|;&\n]*? (?P<name>-p)`+value),
+	formOf("redis-cli mongosh cqlsh", `\b(?:redis-cli\b[^|;&\n]*? (?P<name>-a)|(?:mongosh|cqlsh)\b[^|;&\n]*? (?P<name>-p)) +`+value),
+	formOf("curl", `\bcurl\b[^|;&\n]*? (?:-u|--user) +["']?(?P<name>[^\s:]*):(?P<value>[^\s"']+)`),
 	// Keys whose beginning says what they are: JWT, Stripe, GitHub, GitLab and Slack.
-	`\b(?P<value>eyJ[\w-]{8,}\.[\w.-]{8,}|(?:[sr]k_(?:live|test)_|gh[pos]_|github_pat_|glpat-|xox[abp]-)[\w-]{10,})`,
-)
+	formOf("eyj k_live_ k_test_ ghp_ gho_ ghs_ github_pat_ glpat- xox",
+		`\b(?P<value>eyJ[\w-]{8,}\.[\w.-]{8,}|(?:[sr]k_(?:live|test)_|gh[pos]_|github_pat_|glpat-|xox[abp]-)[\w-]{10,})`),
+	formOf("private", `PRIVATE KEY-----(?P<value>[^-]{16,})`),
+}
 
 var (
 	option   = regexp.MustCompile(`(?i)^--?` + credential + `$`)
 	variable = regexp.MustCompile(`(?is)^` + credential + `=` + scheme + `(?P<value>.+)`)
-	// harmless values are switches, or name the place of the credential.
-	harmless = regexp.MustCompile(`(?i)^(true|false|none|yes|no|on|off|0|1|--.*|\$\w+|\$[({].*|\{\{.*)$`)
+	// flag takes the rest of a word, with its blanks.
+	flag = regexp.MustCompile(`(?is)^(?:--header=(?:[\w.-]+=)?|-+)` + credential + `=` + scheme + `(?P<value>.+)`)
+	// harmless values are switches, name the place of the credential, are hidden already, or have the ID of a record.
+	harmless = regexp.MustCompile(`(?is)^(true|false|none|null|yes|no|on|off|0|1|dummy|\.\.\.|--.*|\$\w+|\$[({].*|\{\{.*|#n?[0-9a-f]{8}.*|.*470\d{7}.*)$`)
+	// keyLine is a line in the middle of a private key.
+	keyLine = regexp.MustCompile(`^[A-Za-z0-9+/]{64}(?:[A-Za-z0-9+/]{6})?$`)
 )
-
-func compile(patterns ...string) (all []*regexp.Regexp) {
-	for _, p := range patterns {
-		all = append(all, regexp.MustCompile(p))
-	}
-	return all
-}
 
 // place is where a word has a credential, in bytes.
 type place struct {
@@ -86,33 +96,56 @@ func placesBy(form *regexp.Regexp, word string) (all []place) {
 	return all
 }
 
-// places returns the credentials in word i of a command. They may overlap.
+// placesIn returns the credentials in a word or a line. They may overlap.
+func placesIn(text string) (all []place) {
+	lower := strings.ToLower(text)
+	for _, f := range forms {
+		if slices.ContainsFunc(f.signs, func(sign string) bool { return strings.Contains(lower, sign) }) {
+			all = append(all, placesBy(f.pattern, text)...)
+		}
+	}
+	return all
+}
+
+// places returns the credentials in word i of a command.
 func places(words []string, i int) (all []place) {
 	word := words[i]
 	if i > 0 && option.MatchString(words[i-1]) && !strings.HasPrefix(words[i-1], "--no-") && word != "" && !harmless.MatchString(word) {
 		all = append(all, place{words[i-1], 0, len(word)})
 	}
-	for _, form := range forms {
-		all = append(all, placesBy(form, word)...)
+	return slices.Concat(all, placesBy(flag, word), placesIn(word))
+}
+
+// spansOf returns the places in a part of a text, which begins at offset.
+func spansOf(all []place, offset int) (spans []span) {
+	for _, p := range all {
+		spans = append(spans, span{offset + p.from, offset + p.to, starred})
+	}
+	return spans
+}
+
+// formsIn returns what looks like a credential in a text. A program may have read it from a file, so that this process
+// does not know it.
+func formsIn(text string) (all []span) {
+	at := 0
+	for line := range strings.Lines(text) {
+		all = append(all, spansOf(placesIn(line), at)...)
+		if key := strings.TrimSpace(line); keyLine.MatchString(key) && strings.ToLower(key) != key {
+			all = append(all, span{at + strings.Index(line, key), at + strings.Index(line, key) + len(key), starred})
+		}
+		at += len(line)
 	}
 	return all
 }
 
-// Command returns the words of a command with *** for each credential. It also hides what [Known] hides.
+// Forms hides only what looks like a credential. It is for a text that must not depend on what this process knows.
+func Forms(text string) string { return replace(text, formsIn(text), stars) }
+
+// Command returns the words of a command with *** for each credential, and without the values that this process knows.
 func Command(words ...string) []string {
-	hidden := slices.Clone(words)
+	k, hidden := known.Load(), make([]string, len(words))
 	for i, word := range words {
-		all := places(words, i)
-		slices.SortFunc(all, func(a, b place) int { return a.from - b.from })
-		var text strings.Builder
-		done := 0
-		for _, p := range all {
-			if p.from >= done {
-				text.WriteString(word[done:p.from] + stars)
-			}
-			done = max(done, p.to)
-		}
-		hidden[i] = Known(text.String() + word[done:])
+		hidden[i] = replace(word, append(k.find(word, k.credentials, k.others), spansOf(places(words, i), 0)...), stars)
 	}
 	return hidden
 }

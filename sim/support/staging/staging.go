@@ -43,6 +43,9 @@ type Description struct {
 	// Input says which situations the test can have. It is nil if the test has an earlier release.
 	Input *policy.InputProfile `json:",omitempty"`
 
+	// Samples are the values that `live run` must hide.
+	Samples []string `json:",omitempty"`
+
 	// The options of CheckHop. Seed is 1 if the test names none.
 	Seed               uint64
 	Schedules, Workers int

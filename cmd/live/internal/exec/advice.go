@@ -3,7 +3,6 @@ package exec
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/printed"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 )
@@ -25,8 +25,8 @@ type startupAdvisor struct {
 
 // readProgramOutput returns the lines that the program printed before its first restart.
 func (a *startupAdvisor) readProgramOutput() []string {
-	b, _ := os.ReadFile(a.setup.folder.Log(engine.Replica(a.progress.pipeline.programLikelyCausingError(), 0), 1))
-	text, _, _ := strings.Cut(string(b), "live: "+programs.Ended)
+	log := printed.Text(a.setup.folder.Log(engine.Replica(a.progress.pipeline.programLikelyCausingError(), 0), 1))
+	text, _, _ := strings.Cut(log, "live: "+programs.Ended)
 	return strings.Split(text, "\n")
 }
 

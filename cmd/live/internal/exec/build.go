@@ -8,10 +8,10 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/printed"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 	"github.com/hopcheck/hopcheck/sim/support/script"
-	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // Build is a shell command that makes a program from its source. Dir is "" for the working directory.
@@ -33,7 +33,6 @@ func (b Build) Run(ctx context.Context, variables []string) error {
 	} else if ctx.Err() != nil {
 		return exit.With(exit.Undecided, fmt.Errorf("not tested: the build did not finish: %w", context.Cause(ctx)))
 	}
-	printed, _ := os.ReadFile(log.Name()) // the status says enough
 	return exit.Failed(harness.Failed("the command of --build", fmt.Errorf("the build failed, so nothing was tested: %s: %w%s%s",
-		strings.TrimSpace(secret.Command(b.Command)[0]), err, quoteHeadAndTail(printed), script.Advice(b.Command))))
+		strings.TrimSpace(b.Command), err, quoteHeadAndTail([]byte(printed.Text(log.Name()))), script.Advice(b.Command))))
 }

@@ -19,7 +19,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/manual"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
-	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
 // faultCampaign takes a program from its discovery to its verdict. Package campaign chooses the schedules.
@@ -98,9 +97,6 @@ func removeRunFilesExceptFailure(runs []*campaign.Run, out *campaign.Outcome) {
 		if out == nil || r != out.Failed {
 			r.Forget()
 		}
-	}
-	if out != nil && out.Failed != nil {
-		scratch.Keep(string(out.Failed.Folder))
 	}
 }
 
@@ -208,7 +204,7 @@ func (c *faultCampaign) newProgramUnderTest(ctx context.Context, o campaign.Opti
 	inputs, omissions := inputShapes(c.env, c.discovered.profile(), c.firstBaselineRun)
 	return campaign.Subject{
 		World: c.discovered.hop.World, Inputs: inputs, Omissions: omissions, With: "--with", ShrinkFor: min(3*c.firstBaselineRun.Took, time.Minute),
-		Out: c.env.config.Out, Reference: c.firstBaselineRun.History, Drop: (*campaign.Run).Forget, Confirms: c.consumerStopsInSoloReplay,
+		Out: c.env.config.Out, PublishIn: c.env.config.Out, Reference: c.firstBaselineRun.History, Drop: (*campaign.Run).Forget, Confirms: c.consumerStopsInSoloReplay,
 		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) {
 			return play(ctx, s, newBackend(c.dispatcher, nil))
 		},

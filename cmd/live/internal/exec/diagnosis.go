@@ -16,7 +16,6 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/web"
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // StartupDiagnosis explains why [Program.Discover] has failed.
@@ -30,16 +29,12 @@ func (d StartupDiagnosis) HasUnservedRequest() bool {
 	return d.discovery.lastRun != nil && len(d.discovery.lastRun.diagnostics.unservedRequests) > 0
 }
 
-// Output returns all that the first process of the failed run has printed, without credentials. Call it before the other methods.
+// Output returns all that the first process of the failed run has printed. Call it before the other methods.
 func (d StartupDiagnosis) Output() string {
 	if d.discovery.lastRun == nil {
 		return ""
 	}
-	lines := strings.Split(secret.Log(strings.Join(d.discovery.lastRun.output, "\n")), "\n")
-	for i, line := range lines {
-		lines[i] = secret.Line(line)
-	}
-	return strings.TrimSpace(strings.Join(lines, "\n"))
+	return strings.TrimSpace(strings.Join(d.discovery.lastRun.output, "\n"))
 }
 
 // Explain returns the text of the error, with what the user can do, and what the program did.
@@ -106,7 +101,7 @@ func (d StartupDiagnosis) DiagnoseMissingSettings(ctx context.Context, err error
 		first, _, _ := strings.Cut(sim.WithFlags(err), "\n")
 		text = "\nWith made-up values for what it lacks, " + strings.TrimPrefix(first, string(sim.NotTested)+": ") + d.quoteLastOutput() + text
 	}
-	return secret.Known(text + "\n\n" + string(sim.NotTested) + ": the first start has failed. " + end + ", and run again")
+	return text + "\n\n" + string(sim.NotTested) + ": the first start has failed. " + end + ", and run again"
 }
 
 func (d StartupDiagnosis) settingsMissingInLastStart(err error) []missing.Line {

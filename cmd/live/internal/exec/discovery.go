@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/input"
@@ -16,7 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/protect"
-	"github.com/hopcheck/hopcheck/sim/support/scratch"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // noFaults returns the schedule of a run with the usual input.
@@ -66,10 +67,12 @@ func discoverProgram(ctx context.Context, env *testEnv, known discoveredProgram)
 	return d.discoveryResult, err
 }
 
-// discoverInputAndSinks plays the runs that [sim.Hop.FindPaced] asks for. It first removes the folders of runs that a killed test has left.
+// discoverInputAndSinks plays the runs that [sim.Hop.FindPaced] asks for.
 func (d *programBehaviorDiscoverer) discoverInputAndSinks(ctx context.Context) error {
 	config := d.env.config
-	scratch.Sweep(config.Out)
+	if err := secret.MakeFolder(config.Out); err != nil {
+		return exit.Failed(err)
+	}
 	d.discovered.RecordsPerRun = config.Hop.Records
 	d.discovered.WriteTimeout = discoveryWriteTimeout
 	d.discovered.RequestPort = cmp.Or(d.discovered.RequestPort, config.Port)

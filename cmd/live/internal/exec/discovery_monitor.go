@@ -1,12 +1,11 @@
 package exec
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/quickstart"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/printed"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
@@ -185,8 +185,8 @@ func (w *discoveryMonitor) replicasCollideOnPort() bool {
 		return false
 	}
 	for replica := range w.setup.config.Hop.Replicas {
-		log, _ := os.ReadFile(w.setup.folder.Log(engine.Replica(programs.World, replica), 1)) // it may not have started
-		if portTaken.Match(log) && bytes.Contains(log, []byte(programs.Ended)) {
+		log := printed.Text(w.setup.folder.Log(engine.Replica(programs.World, replica), 1))
+		if portTaken.MatchString(log) && strings.Contains(log, programs.Ended) {
 			return true
 		}
 	}

@@ -110,6 +110,7 @@ func (p *runDispatcher) startWorkerIfNew(w *workerHandle) (err error) {
 	}
 	w.link.Send(messageToWorker{Setup: &workerSetup{
 		PreparedDatabases: env.config.Prepared(), Isolation: env.startOptions.Isolation,
+		RunsDir:      env.router.runsDir,
 		Certificates: env.router.certificates, NoTLS: env.router.noTLS, OmittedEnvVars: env.router.omittedEnvVars,
 		Files: env.files, CrashLog: p.crashLogPath(),
 		DiscoveryHistories: p.discoveryHistories, RulesThatMissLostRecords: hop.Delivery.Blind, WindowClosingRecords: hop.World.Source().Later,
@@ -137,7 +138,7 @@ func (p *runDispatcher) dropFailedWorker(ctx context.Context, w *workerHandle, c
 		w.link.End()
 		w.link = nil
 	}
-	scratch.Sweep(p.env.config.Out)
+	scratch.Sweep(p.env.router.runsDir)
 	if ctx.Err() != nil {
 		return campaign.ErrInterrupted
 	}

@@ -26,7 +26,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
-	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 const migrationTimeout = 15 * time.Minute
@@ -162,10 +161,10 @@ func checkMigrationLeftInputEmpty(config *Config, migrated []engine.FirstTopic, 
 // quoteHeadAndTail quotes the first and the last lines of an output. Java names the cause before a stack, and Python after it.
 func quoteHeadAndTail(printed []byte) (text string) {
 	const each, widest = 20, 300
-	lines := strings.FieldsFunc(secret.Log(string(printed)), func(r rune) bool { return r == '\n' || r == '\r' })
+	lines := strings.FieldsFunc(string(printed), func(r rune) bool { return r == '\n' || r == '\r' })
 	for i, line := range lines {
 		if i < each || i >= len(lines)-each {
-			text += "\n  " + fit.Cut(model.Printable(strings.ReplaceAll(secret.Line(line), "\t", "  ")), widest)
+			text += "\n  " + fit.Cut(model.Printable(strings.ReplaceAll(line, "\t", "  ")), widest)
 		} else if i == each {
 			text += "\n  ..."
 		}

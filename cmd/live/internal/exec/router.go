@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 
@@ -20,8 +21,10 @@ import (
 
 // connectionRouter leads the connections of programs and commands to the servers of their run.
 type connectionRouter struct {
-	startOptions   *StartOptions
-	portListener   *switchboard.Board
+	startOptions *StartOptions
+	portListener *switchboard.Board
+	// runsDir has the folders of runs. Their files are not filtered, so it is temporary. A worker uses that of the main process.
+	runsDir        string
 	certificates   trust.Folder
 	commandParent  shellCommandLauncher
 	printSetupOnce func()    // calls [StartOptions.printClockAndIsolation] once
@@ -52,6 +55,7 @@ func openConnectionRouter(start *StartOptions, certificates trust.Folder) (*conn
 	}
 	return &connectionRouter{
 		startOptions: start, portListener: board, certificates: certificates,
+		runsDir:       filepath.Join(board.Dir, "runs"),
 		commandParent: shellCommandLauncher{tempDir: board.Dir}, printSetupOnce: func() {},
 	}, nil
 }

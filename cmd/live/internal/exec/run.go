@@ -66,7 +66,7 @@ func newLocalRun(env *testEnv, known discoveredProgram, request runRequest) *loc
 	id := worlds.NewID(time.Now())
 	r.setup = &runSetup{
 		config: env.config, startOptions: env.startOptions, discovered: known, spec: request.spec, world: &r.run.World,
-		id: id, folder: proc.Folder(filepath.Join(env.config.Out, id)), withoutProgram: request.withoutProgram,
+		id: id, folder: proc.Folder(filepath.Join(env.router.runsDir, id)), withoutProgram: request.withoutProgram,
 	}
 	r.progress = newRunProgress(r.setup, &env.crossRun.replicationNeverAcked)
 	if r.setup.isDiscoveryRun() {

@@ -73,7 +73,7 @@ func (c *userCommands) runResetCommand(ctx context.Context) error {
 	_, err := c.runShell(ctx, "--reset", c.resetShell.Output)
 	if err != nil && !c.setup.hasInput() && ctx.Err() == nil && c.killed.Err() == nil {
 		fmt.Fprintf(os.Stderr, "live: --reset: %v\nlive: starting the program all the same: it may create what is missing\n",
-			secret.Known(harness.In(err).Err.Error()))
+			secret.Hide(harness.In(err).Err.Error()))
 		return nil
 	}
 	return err

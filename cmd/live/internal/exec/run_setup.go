@@ -69,11 +69,10 @@ func (s *runSetup) stateDir() string {
 	return path
 }
 
-// readLog returns the last lines that a life has printed, without credentials.
+// readLog returns the last lines that a life has printed.
 func (s *runSetup) readLog(proc string, life int) (log []string) {
 	const maxLines = 1000
-	lines := printed.Read(s.folder.Log(proc, life), proc, life)
-	for _, line := range lines[max(len(lines)-maxLines, 0):] {
+	for _, line := range printed.Last(printed.Read(s.folder.Log(proc, life), proc, life), maxLines) {
 		log = append(log, line.Event().Note)
 	}
 	return log

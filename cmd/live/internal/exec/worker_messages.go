@@ -35,6 +35,7 @@ type workerSetup struct {
 	PreparedDatabases []json.RawMessage
 	Isolation         sandbox.Level
 	Certificates      trust.Folder
+	RunsDir           string
 	NoTLS             bool
 	OmittedEnvVars    []string
 	Files             testFiles

@@ -59,6 +59,7 @@ func runWorker(ctx context.Context, env *testEnv, openDatabases func(prepared []
 		return err
 	}
 	defer end()
+	env.router.runsDir = first.Setup.RunsDir
 	w.discovered, err = discoverProgramFromHistories(env.config.Hop, first.Setup)
 	if err != nil {
 		return err

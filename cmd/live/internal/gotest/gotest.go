@@ -21,6 +21,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // Program is the program of a test that calls sim.CheckHop.
@@ -64,6 +65,7 @@ func (g *Program) Test(ctx context.Context, o campaign.Options) (*campaign.Outco
 		return campaign.Untestable(about.NotTested), nil
 	}
 	g.first = about.stated().First
+	secret.AddSamples(about.stated().Samples)
 	defer g.servers.Close()
 	if err := g.openServices(ctx, about, o.Tell); err != nil {
 		return nil, err

@@ -21,7 +21,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
-	"github.com/hopcheck/hopcheck/sim/support/secret"
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
@@ -66,7 +65,7 @@ func (h *helper) run(cmd *exec.Cmd) error {
 	h.ended.Go(func() {
 		defer closePipes() // a child of it may still have the other ends
 		err := cmp.Or(cmd.Wait(), errors.New("exit status 0"))
-		h.err = fmt.Errorf("the test has ended while it checked a run: %w\n%s", err, secret.Known(printed.String()))
+		h.err = fmt.Errorf("the test has ended while it checked a run: %w\n%s", err, printed.String())
 	})
 	return nil
 }
@@ -113,7 +112,7 @@ func (h *helper) ask(ctx context.Context, request staging.Request, withStatus fu
 		}
 	}
 	if response.Err != "" {
-		return nil, withStatus(errors.New(secret.Known(response.Err)))
+		return nil, withStatus(errors.New(response.Err))
 	}
 	history, err := model.Read(bytes.NewReader(response.History))
 	return history, exit.Failed(err)

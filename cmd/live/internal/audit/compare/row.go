@@ -162,7 +162,7 @@ func (r row) integer(path string, bits int) (int64, error) {
 	}
 	n, err := strconv.ParseUint(strings.TrimSuffix(text, ".0"), 10, bits)
 	if err != nil {
-		return 0, fmt.Errorf("the field %s is %.40q, not a whole number below 2^%d", path, text, bits)
+		return 0, fmt.Errorf("the field %s is not a whole number below 2^%d", path, bits)
 	}
 	return int64(n), nil
 }

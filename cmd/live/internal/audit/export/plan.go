@@ -13,6 +13,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/compare"
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 //go:embed join.py
@@ -60,7 +61,7 @@ func Prepare(ctx context.Context, a compare.Audit, dir, subject string, shares i
 // save writes the plan, unless another process is faster.
 func (p Plan) save(path string) error {
 	text, err := json.Marshal(p)
-	if err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
+	if err = errors.Join(err, secret.MakeFolder(filepath.Dir(path))); err != nil {
 		return err
 	}
 	return writeWhole(path, text, func(draft, path string) error {

@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/shard"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
@@ -56,6 +57,8 @@ type Subject struct {
 	Mutant string
 	// Out is the folder that remembers the cells that have failed, so that the next test tries them first. "": none.
 	Out string
+	// PublishIn gets the files of the failure, if runs have temporary folders.
+	PublishIn string
 	// Inputs and the fields up to Locate are as in [sim.Runner].
 	Inputs    []string
 	Omissions []cover.Omission
@@ -145,6 +148,12 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	}
 	out.Failed, out.Replays = r.broken[out.Failure.Result.History], r.replaysOf(out.Failure)
 	r.compare(out.Failure)
+	if s.PublishIn != "" {
+		if out.Failed.Folder, err = out.Failed.Folder.Publish(s.PublishIn); err != nil {
+			return out, exit.Failed(err)
+		}
+	}
+	engine.KeepNames(out.Failed.History.Events())
 	return out, exit.Failed(cmp.Or(out.Failed.save(out.Failure), out.SaveProblems(string(out.Failed.Folder))))
 }
 

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/backtrace"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // Manifest is what is known of a run from its beginning. Its file holds no secrets.
@@ -60,7 +60,7 @@ func Find(dir, id string) (Folder, Manifest, error) {
 // the keys of records. It returns an error if the folder has a run. The folder of a run of `live exec` is temporary: see
 // [scratch.Claim].
 func (f Folder) Make(m Manifest, s schedule.Schedule) error {
-	err := os.MkdirAll(filepath.Dir(string(f)), 0o700)
+	err := secret.MakeFolder(filepath.Dir(string(f)))
 	if err == nil {
 		err = os.Mkdir(string(f), 0o700)
 	}
@@ -87,9 +87,11 @@ func (f Folder) SetSchedule(s schedule.Schedule) error { return s.Save(f.in("sch
 
 // Write writes the run's manifest.
 func (f Folder) Write(m Manifest) error {
-	return schedule.WriteFile(f.in("run.json"), func(w io.Writer) error {
-		return json.NewEncoder(w).Encode(m.hidden())
-	})
+	text, err := json.Marshal(m.hidden()) // a life needs the rest as it is
+	if err != nil {
+		return err
+	}
+	return schedule.WriteUnfiltered(f.in("run.json"), append(text, '\n'))
 }
 
 // Manifest reads the run's manifest.

@@ -60,7 +60,7 @@ func hideSecrets(e *model.Event) {
 		e.Key, e.Place = secret.Place(e.Key), secret.Place(e.Place)
 	}
 	if e.Kind == model.Call || e.Kind == model.Return || e.Kind == model.Note { // other notes name faults, and are parsed
-		e.Note = secret.Text(e.Note)
+		e.Note = secret.URLs(secret.Known(e.Note))
 	}
-	e.Err = secret.Text(e.Err)
+	e.Err = secret.URLs(secret.Known(e.Err))
 }

@@ -202,7 +202,7 @@ func (s *Shell) addToLog(complaint []byte) {
 		return
 	}
 	defer file.Close()
-	_, _ = file.WriteString(secret.Log(string(complaint))) // an error of the command quotes it too
+	_, _ = file.WriteString(secret.Hide(string(complaint))) // an error of the command quotes it too
 	s.lastLogged = complaint
 }
 

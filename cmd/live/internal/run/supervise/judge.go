@@ -105,6 +105,7 @@ func History(ctx context.Context, events *Events, id string, w sim.World, server
 	if err != nil {
 		return nil, err
 	}
+	engine.KeepNames(h.Events())
 	limit, stop := context.WithTimeout(ctx, inSyncIn)
 	defer stop()
 	// A new leader may not show everything yet.

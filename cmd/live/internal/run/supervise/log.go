@@ -1,6 +1,7 @@
 package supervise
 
 import (
+	"iter"
 	"maps"
 	"slices"
 
@@ -15,15 +16,15 @@ func withOutput(f proc.Folder, events []merged) (all []merged) {
 		for i := 0; i < len(events) && yield(&events[i].e); i++ {
 		}
 	}
-	lines := make(map[string][]printed.Line)
+	lives := make(map[string][]int)
 	for e := range each {
 		if e.Kind == model.Start {
-			lines[e.Proc] = append(lines[e.Proc], printed.Read(f.Log(e.Proc, e.Life), e.Proc, e.Life)...)
+			lives[e.Proc] = append(lives[e.Proc], e.Life)
 		}
 	}
 	var chosen []printed.Line
-	for _, name := range slices.Sorted(maps.Keys(lines)) {
-		chosen = append(chosen, printed.Choose(lines[name], each)...)
+	for _, name := range slices.Sorted(maps.Keys(lives)) {
+		chosen = append(chosen, printed.Choose(linesOf(f, name, lives[name]), name, each)...)
 	}
 	if len(chosen) == 0 {
 		return events
@@ -37,4 +38,17 @@ func withOutput(f proc.Folder, events []merged) (all []merged) {
 		all = append(all, merged{e: line.Event()})
 	}
 	return append(all, events...)
+}
+
+// linesOf yields what some lives of a process have printed.
+func linesOf(f proc.Folder, name string, lives []int) iter.Seq[printed.Line] {
+	return func(yield func(printed.Line) bool) {
+		for _, life := range lives {
+			for line := range printed.Read(f.Log(name, life), name, life) {
+				if !yield(line) {
+					return
+				}
+			}
+		}
+	}
 }

@@ -2,12 +2,12 @@ package supervise
 
 import (
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/printed"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 )
@@ -31,8 +31,7 @@ var ownLine = regexp.MustCompile(`^(live: |panic: |fatal error: )`)
 // lastWords quotes the error or the stack at the end of the log of a life, or returns "". The other lines are the program's.
 func lastWords(log string) string {
 	const mostLines = 30
-	text, _ := os.ReadFile(log) // the status says enough
-	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
+	lines := strings.Split(strings.TrimSpace(printed.Text(log)), "\n")
 	for i, line := range slices.Backward(lines) {
 		if ownLine.MatchString(line) {
 			return "\n  " + strings.Join(lines[i:min(len(lines), i+mostLines)], "\n  ")

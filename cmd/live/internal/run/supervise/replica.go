@@ -106,7 +106,9 @@ func (r *run) await(l *life) error {
 	err := l.cmd.Wait()
 	l.signal(syscall.SIGKILL) // processes that it has left behind
 	r.wipe(l)
-	printed.Clean(r.Folder.Log(l.replica, l.number))
+	if log := r.Folder.Log(l.replica, l.number); !r.Temporary() { // else see [proc.Folder.Publish]
+		_ = printed.Save(log, log) // the run goes on without it
+	}
 	close(l.gone)
 	r.end(l, err)
 	return err

@@ -41,10 +41,7 @@ func (f Folder) in(name string) string { return filepath.Join(string(f), name) }
 
 // write replaces a file in one step. If it fails, no line is found.
 func (f Folder) write(name, text string) error {
-	return schedule.WriteFile(f.in(name), func(w io.Writer) error {
-		_, err := io.WriteString(w, text)
-		return err
-	})
+	return schedule.WriteUnfiltered(f.in(name), []byte(text))
 }
 
 // Held reports whether the request has come.

@@ -1,8 +1,8 @@
 package printed
 
 import (
-	"cmp"
 	"iter"
+	"math"
 	"slices"
 	"time"
 
@@ -13,43 +13,39 @@ import (
 const (
 	few           = 500 // so many are all kept
 	before, after = 20, 80
-	mostMoments   = 6    // of each kind
-	mostShapes    = 1000 // before the first fault, and again after it
+	mostMoments   = 6       // of each kind
+	mostShapes    = 1000    // before the first fault, and again after it
+	mostSeen      = 100_000 // shapes that are remembered
 )
 
 // Choose returns the lines of one process that a history keeps. If there are many, these are the lines around the
 // moments that matter, the last ones, and the first one of each shape. So a run without faults still shows which
-// lines are usual. The events must be in the order of their times.
-func Choose(lines []Line, events iter.Seq[*model.Event]) (chosen []Line) {
-	if len(lines) <= few {
-		return lines
-	}
-	slices.SortStableFunc(lines, ByTime) // lives overlap in a deploy
-	index := func(at time.Duration) int {
-		i, _ := slices.BinarySearchFunc(lines, at+1, func(l Line, at time.Duration) int { return cmp.Compare(l.At, at) })
-		return i
-	}
-	faults, others := moments(lines[0].Proc, events)
-	keep := make([]bool, len(lines))
-	for _, at := range slices.Concat(faults, others, []time.Duration{lines[len(lines)-1].At}) {
-		middle := index(at)
-		for i := max(middle-before, 0); i < min(middle+after, len(lines)); i++ {
-			keep[i] = true
+// lines are usual. It reads the lines twice. The events must be in the order of their times.
+func Choose(lines iter.Seq[Line], proc string, events iter.Seq[*model.Event]) (chosen []Line) {
+	faults, others := moments(proc, events)
+	times := slices.Concat(faults, others, []time.Duration{math.MaxInt64})
+	middles := make([]int, len(times)) // how many lines each time has before it
+	for l := range lines {
+		for i, at := range times {
+			if l.At <= at {
+				middles[i]++
+			}
 		}
 	}
-	seen, room, firstFault := make(map[uint64]bool), mostShapes, -1
-	if len(faults) > 0 {
-		firstFault = index(faults[0])
-	}
-	for i, l := range lines {
-		if i == firstFault {
+	isFew := middles[len(times)-1] <= few
+	seen, room, i := make(map[uint64]bool), mostShapes, 0
+	for l := range lines {
+		if len(faults) > 0 && i == middles[0] {
 			room = mostShapes
 		}
+		keep := isFew || slices.ContainsFunc(middles, func(middle int) bool { return middle-before <= i && i < middle+after })
 		if s := shape(l.Text); !seen[s] {
-			seen[s], keep[i], room = true, keep[i] || room > 0, room-1
+			if keep, room = keep || room > 0, room-1; len(seen) < mostSeen {
+				seen[s] = true
+			}
 		}
-		if keep[i] {
-			chosen = append(chosen, l)
+		if i++; keep {
+			chosen = append(chosen, l.shortened())
 		}
 	}
 	return chosen

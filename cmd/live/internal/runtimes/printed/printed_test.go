@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -35,7 +36,7 @@ func logOf(t *testing.T, pieces ...string) string {
 }
 
 func notesOf(log string) (all []string) {
-	for _, l := range Read(log, "program/0", 1) {
+	for l := range Read(log, "program/0", 1) {
 		all = append(all, fmt.Sprint(l.At, " ", l.Event().Note))
 	}
 	return all
@@ -57,13 +58,17 @@ func TestSecretsStayOut(t *testing.T) {
 		if got := notesOf(log); !slices.Equal(got, want) {
 			t.Errorf("%q, want %q", got, want)
 		}
-		Clean(log)
+		if err := Save(log, log); err != nil {
+			t.Fatal(err)
+		}
 	}
 }
 
-func TestCleanHidesTokens(t *testing.T) {
+func TestSaveHidesTokens(t *testing.T) {
 	path := logOf(t, "starts\nPOST http://chat/hooks/x7Qp2LmN9vRt4KsB8wZc1HdF failed\n")
-	Clean(path)
+	if err := Save(path, path); err != nil {
+		t.Fatal(err)
+	}
 	text, err := os.ReadFile(path)
 	if !regexp.MustCompile(`^starts\nPOST http://chat/hooks/#[0-9a-f]{12} failed\n$`).Match(text) {
 		t.Errorf("%v: %s", err, text)
@@ -92,7 +97,7 @@ func TestChooseKeepsWhatMatters(t *testing.T) {
 		}
 		then(model.Exit)
 	}
-	chosen := Choose(lines, slices.Values(events))
+	chosen := Choose(slices.Values(lines), "p/0", slices.Values(events))
 	if len(chosen) > 2*mostShapes {
 		t.Errorf("%d lines are kept", len(chosen))
 	}
@@ -102,5 +107,36 @@ func TestChooseKeepsWhatMatters(t *testing.T) {
 		if !slices.ContainsFunc(chosen, func(l Line) bool { return l.Text == want }) {
 			t.Errorf("%q is not kept", want)
 		}
+	}
+}
+
+// TestLargeLog has many short lines and one of 8 MB. It wants no reader to keep more than a small part.
+func TestLargeLog(t *testing.T) {
+	const lines, most = 200_000, 4 << 20
+	log := logOf(t, strings.Repeat("the same line again, and again, and again\n", lines), strings.Repeat("x", 8<<20)+"\n", "the end\n")
+	heap := func() int64 {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&stats)
+		return int64(stats.HeapAlloc)
+	}
+	before, n := heap(), 0
+	watched := func(yield func(Line) bool) {
+		for l := range Read(log, "p/0", 1) {
+			if n++; l.Text == "the end" && heap()-before > most {
+				t.Errorf("reading takes %d bytes", heap()-before)
+			}
+			if !yield(l) {
+				return
+			}
+		}
+	}
+	for _, kept := range [][]Line{Last(watched, 3), Choose(watched, "p/0", slices.Values([]*model.Event{}))} {
+		if end := kept[len(kept)-2:]; end[0].Event().Note != strings.Repeat("x", mostBytes)+"..." || end[1].Text != "the end" {
+			t.Errorf("the last lines are %.100v", end)
+		}
+	}
+	if text := Text(log); n != 3*(lines+2) || len(text) > most || !strings.HasSuffix(text, "...\nthe end\n") {
+		t.Errorf("%d lines were read, and the text has %d bytes", n, len(text))
 	}
 }

@@ -2,8 +2,8 @@ package printed
 
 import (
 	"cmp"
-	"os"
-	"strconv"
+	"fmt"
+	"iter"
 	"strings"
 	"time"
 
@@ -27,26 +27,27 @@ type Line struct {
 // ByTime compares the times of two lines.
 func ByTime(a, b Line) int { return cmp.Compare(a.At, b.At) }
 
-// Read returns the lines of a log that a [Counter] has counted. A run of an earlier release has none.
-func Read(log, proc string, life int) (lines []Line) {
-	times, _ := os.ReadFile(timesOf(log))
-	if len(times) == 0 {
-		return nil
-	}
-	whole, _ := os.ReadFile(log) // it was removed if it could not be cleaned
-	rest, done := secret.Log(string(whole)), 0
-	for note := range strings.Lines(string(times)) {
-		first, second, _ := strings.Cut(strings.TrimSpace(note), " ")
-		at, _ := strconv.ParseInt(first, 10, 64)
-		count, _ := strconv.Atoi(second) // a note that was cut off counts too few lines, or none
-		for ; done < count && rest != ""; done++ {
-			var text string
-			if text, rest, _ = strings.Cut(rest, "\n"); strings.TrimSpace(text) != "" && !ours(text) {
-				lines = append(lines, Line{time.Duration(at), proc, life, text})
+// Read yields the lines of a log that a [Counter] has counted. A run of an earlier release has none.
+func Read(log, proc string, life int) iter.Seq[Line] {
+	return func(yield func(Line) bool) {
+		nextNote, stop := iter.Pull(linesIn(timesOf(log)))
+		defer stop()
+		var at time.Duration
+		done, counted := 0, 0
+		for text := range linesIn(log) {
+			for done >= counted {
+				note, ok := nextNote()
+				if !ok {
+					return
+				}
+				_, _ = fmt.Sscan(note, &at, &counted) // a note that was cut off counts too few lines, or none
+			}
+			done++
+			if text = strings.TrimSuffix(text, "\n"); strings.TrimSpace(text) != "" && !ours(text) && !yield(Line{at, proc, life, text}) {
+				return
 			}
 		}
 	}
-	return lines
 }
 
 // ours reports whether the test has caused a line, and not the program.
@@ -54,15 +55,33 @@ func ours(text string) bool {
 	return strings.HasPrefix(text, "live: ") || strings.HasPrefix(text, "Picked up JAVA_TOOL_OPTIONS: ")
 }
 
-// Event returns the line as a history has it.
-func (l Line) Event() model.Event {
+// shortened returns the line with as much text as [Line.Event] needs.
+func (l Line) shortened() Line {
 	const searched = 4 * mostBytes // a credential must be whole to be found
-	text := l.Text
-	if len(text) > mostBytes {
-		text = logline.WithoutStack(text)
+	if len(l.Text) > mostBytes {
+		l.Text = strings.Clone(cut(logline.WithoutStack(l.Text), searched))
 	}
-	text = secret.Line(engine.OneLine(cut(text, searched)))
-	return model.Event{At: l.At, Proc: l.Proc, Life: l.Life, Kind: model.Note, Op: model.Print, Note: cut(text, mostBytes)}
+	return l
+}
+
+// Event returns the line as a history has it. It keeps the values of samples until it is saved, unless it must be cut.
+func (l Line) Event() model.Event {
+	text := secret.Forms(secret.Known(engine.OneLine(l.shortened().Text)))
+	if len(text) > mostBytes {
+		text = cut(secret.Hide(text), mostBytes)
+	}
+	return model.Event{At: l.At, Proc: l.Proc, Life: l.Life, Kind: model.Note, Op: model.Print, Note: text}
+}
+
+// Last returns at most so many lines from the end.
+func Last(lines iter.Seq[Line], most int) (last []Line) {
+	for l := range lines {
+		last = append(last[max(len(last)+1-most, 0):], l)
+		if len(l.Text) > 16*mostBytes { // most lines are dropped, so only a huge one is worth the time
+			last[len(last)-1] = l.shortened()
+		}
+	}
+	return last
 }
 
 func cut(text string, most int) string {
@@ -70,15 +89,4 @@ func cut(text string, most int) string {
 		return text
 	}
 	return strings.ToValidUTF8(text[:most], "") + "..."
-}
-
-// Clean takes credentials out of the log of a process that has ended. A log that cannot be cleaned is removed.
-func Clean(log string) {
-	text, err := os.ReadFile(log)
-	if clean := secret.Log(string(text)); clean != string(text) {
-		err = os.WriteFile(log, []byte(clean), 0o600)
-	}
-	if err != nil {
-		_ = os.Remove(log)
-	}
 }

@@ -1,0 +1,107 @@
+package secret
+
+import (
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+var (
+	// mark matches what a sample or a request has in the place of an ID or of another value.
+	mark = regexp.MustCompile(`\{(?:id|uuid|int|n|\.[^{}"]+)\}|\{\{[^{}]*\}\}`)
+	// jsonValue matches a name, a string or a number. A sample with marks is no valid JSON, and neither is one with a mistake.
+	jsonValue = regexp.MustCompile(`("(?:[^"\\]|\\.)*")(\s*:)?|-?\d[\d.]*`)
+	// textValue matches a value in any other format: XML, CSV, a form, or the text in binary data.
+	textValue = regexp.MustCompile(`[^\pC\x{FFFD}<>,;|&="]+`)
+	// textName matches the name of an element, of an attribute, or of a field of a form.
+	textName = regexp.MustCompile(`</?[\w:.-]+|(?:^|[&;\s])[\w:.-]{1,30}=([^=])`)
+	// plainValue matches one or two words in one case, as in "paid", "order.created" and "ON_HOLD", and a small or round number.
+	plainValue = regexp.MustCompile(`^([a-z]{1,12}([-_.][a-z]{1,12})?|[A-Z]{1,12}(_[A-Z]{1,12})?|[^\pL\d]?(\d[.,]?){0,5}[^\pL\d]?|\d{1,3}0+(\.0+)?)$`)
+	// A field that names a state may have more words, in any case.
+	stateField = regexp.MustCompile(`(?i)(status|state|type|kind|event|action|operation|level)"$`)
+	stateValue = regexp.MustCompile(`^[A-Za-z]{1,24}([-_. /][A-Za-z]{1,12}){0,3}$`)
+	fieldName  = regexp.MustCompile(`^[$@]?[A-Za-z_][A-Za-z_. -]*\d{0,2}$`)
+	// partValue matches a part that a program may take from a longer value: an address, a number, or a last name.
+	partValue = regexp.MustCompile(`[\w.+-]+@[\w.-]+|\b[A-Za-z]*\d[A-Za-z\d]{7,}|^\p{Lu}\p{Ll}+ (?:\p{Lu}\S* )?(\p{Lu}\p{Ll}+)$`)
+)
+
+// LearnSamples adds the values in some keys, headers and bodies of samples. Each may have any format.
+func LearnSamples(samples ...[]byte) {
+	var all []string
+	for _, data := range samples {
+		all = valuesIn(all, string(data))
+	}
+	AddSamples(all)
+}
+
+// AddSamples adds the result of [Samples] in another process.
+func AddSamples(values []string) { remember(sample, values) }
+
+// Samples returns the values of samples that this process knows.
+func Samples() (values []string) {
+	adding.Lock()
+	defer adding.Unlock()
+	for v := range learned {
+		if v.kind == sample {
+			values = append(values, v.text)
+		}
+	}
+	return values
+}
+
+func valuesIn(all []string, data string) []string {
+	if !isJSON(data) {
+		for _, value := range textValue.FindAllString(textName.ReplaceAllString(data, ",$1"), -1) {
+			all = withValue(all, value)
+		}
+		return all
+	}
+	field := ""
+	for _, m := range jsonValue.FindAllStringSubmatch(data, -1) {
+		value, isName := m[0], m[2] != ""
+		if m[1] != "" && json.Unmarshal([]byte(m[1]), &value) != nil {
+			value = m[1]
+		}
+		switch {
+		case isName && m[1] == `"string"`: // a union of Avro
+		case isName && fieldName.MatchString(value):
+			field = m[1]
+		case isJSON(value) && len(value) < len(data):
+			all = valuesIn(all, value)
+		case !stateField.MatchString(field) || !stateValue.MatchString(value):
+			all = withValue(all, value)
+		}
+	}
+	return all
+}
+
+func isJSON(text string) bool {
+	text = strings.TrimSpace(text)
+	return text != "" && strings.Contains(`{["`, text[:1]) && strings.Contains(text, `"`)
+}
+
+// withValue adds a value, with the parts and the cases in which a program may repeat it.
+func withValue(all []string, value string) []string {
+	for _, text := range mark.Split(value, -1) {
+		if len(text) < len(value) { // "order-{id}" must stay readable
+			if text = strings.Trim(text, "-_:/.@ "); !strings.Contains(text, " ") && !isRandom(text) {
+				continue
+			}
+		}
+		forms := withLines(strings.TrimSpace(text))
+		for _, m := range partValue.FindAllStringSubmatch(text, -1) {
+			forms = append(forms, m[0], m[1])
+		}
+		for _, form := range slices.Compact(forms) {
+			if plainValue.MatchString(form) {
+				continue
+			}
+			if all = append(all, form); strings.Contains(form, "@") || strings.ContainsFunc(form, unicode.IsDigit) {
+				all = append(all, strings.ToLower(form), strings.ToUpper(form))
+			}
+		}
+	}
+	return all
+}
