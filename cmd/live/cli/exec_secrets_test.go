@@ -11,8 +11,10 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	osexec "os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -20,6 +22,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 )
 
 // careless commits each order, and then tells a web hook, with the ID in the path. It prints and passes on all
@@ -43,10 +47,10 @@ func careless(client *kgo.Client) error {
 	}
 }
 
-// wantNoSecret looks for "S3CR" in the files below a folder, also in the packed data of pages.
+// wantNoSecret looks for "S3CR" and a card number in the files below a folder, also in the packed data of pages.
 func wantNoSecret(t *testing.T, dir string, files ...string) {
 	t.Helper()
-	packed, leak, seen := regexp.MustCompile(`H4sI[\w+/=]+`), regexp.MustCompile(`.{0,40}S3CR.{0,20}`), ""
+	packed, leak, seen := regexp.MustCompile(`H4sI[\w+/=]+`), regexp.MustCompile(`.{0,40}(S3CR|4000000000000002).{0,20}`), ""
 	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
@@ -71,7 +75,22 @@ func wantNoSecret(t *testing.T, dir string, files ...string) {
 	wantAll(t, seen, files...)
 }
 
-// TestExecSecrets wants credentials to reach the program and the replay line on the terminal, and no file.
+// pasted returns the words that a shell makes of the replay line in an output, each on a line.
+func pasted(t *testing.T, out string) string {
+	t.Helper()
+	_, line, _ := strings.Cut(out, "replay: ")
+	line, _, _ = strings.Cut(line, "\n")
+	for _, file := range regexp.MustCompile(`/\S*hopcheck-argument-\d+`).FindAllString(line, -1) {
+		defer os.Remove(file)
+	}
+	words, err := osexec.Command("sh", "-c", `printf '%s\n' `+line).Output()
+	if err != nil {
+		t.Fatalf("%v: %s", err, line)
+	}
+	return string(words)
+}
+
+// TestExecSecrets wants credentials to reach the program, also by the replay line in a shell, and no output.
 func TestExecSecrets(t *testing.T) {
 	const path = "/services/T000/S3CRXXXXXXXXXXXXXXXXXXXX/bot123456:AAE-S3CR_x9sdfkjh2389/S3CRa9x7"
 	args := []string{
@@ -85,6 +104,7 @@ func TestExecSecrets(t *testing.T) {
 	}))
 	defer mock.Close()
 	dir := t.TempDir()
+	t.Setenv("XDG_RUNTIME_DIR", t.TempDir())
 	t.Setenv("HOOK_URL", "https://hooks.example.com"+path)
 	t.Setenv("GITHUB_STEP_SUMMARY", filepath.Join(dir, "summary"))
 	out, stderr, status := runHere(t, append([]string{
@@ -92,12 +112,11 @@ func TestExecSecrets(t *testing.T) {
 		"--header", "Authorization=Bearer S3CRhdr", "--reset", "PGPASSWORD=S3CRreset true",
 		"--", "sh", "-c", `ARGS="$*" exec "$0" consumer careless`, os.Args[0],
 	}, args...)...)
-	before, replay, _ := strings.Cut(out, "replay: ")
-	if status != exit.Broken || strings.Contains(before+stderr, "S3CR") {
+	if status != exit.Broken || strings.Contains(out+stderr, "S3CR") {
 		t.Fatalf("status %d\n%s%s", status, out, stderr)
 	}
-	wantAll(t, before, "reads orders", "has no effect in POST HOOK_URL/services/*/*/*/*/*")
-	wantAll(t, replay, shell(args...), "Bearer S3CRhdr", "PGPASSWORD=S3CRreset")
+	wantAll(t, out, "reads orders", "has no effect in POST HOOK_URL/services/*/*/*/*/*")
+	wantAll(t, pasted(t, out), strings.Join(args, "\n"), "--header=Authorization=Bearer S3CRhdr\n", "--reset=PGPASSWORD=S3CRreset true\n")
 	wantAll(t, fmt.Sprint(heard.Load()), path, strings.Join(args, " "), "Bearer S3CRhdr")
 	wantNoSecret(t, dir, "history.jsonl", "picture.html", "table.html", "report.html", "details.log", "junit.xml", "summary", "run.json", ".shard.json", ".log")
 }
@@ -116,8 +135,7 @@ func TestExecSecretsOfRequests(t *testing.T) {
 	}
 	l, stderr, status := runExec(t, consumerThat(t, "uncommitted serves early"), "--kafka-port=0", "--s3-port=0", "--records=4", "--rest=1s",
 		"--request", "@"+file, "--reset", "true --token S3CRreset", "--schedule", plan)
-	again := l.Again // scripts run it
-	if l.Again = ""; status != exit.Broken || strings.Contains(fmt.Sprint(l), "S3CR") || !strings.Contains(again, "--token S3CR") {
+	if status != exit.Broken || strings.Contains(fmt.Sprint(l), "S3CR") || !strings.Contains(pasted(t, "replay: "+l.Again), "--token S3CR") {
 		t.Fatalf("status %d, %+v, %s", status, l, stderr)
 	}
 	wantNoSecret(t, filepath.Dir(filepath.Dir(l.File)), "history.jsonl", "junit.xml", "run.json")
@@ -135,6 +153,60 @@ func TestExecSecretsInErrors(t *testing.T) {
 		if status != want || !strings.Contains(stderr, "***") {
 			t.Errorf("%s: status %d, %s", args, status, stderr)
 		}
-		wantNoSecret(t, dir, "junit.xml")
+		wantNoSecret(t, dir, "junit.xml", ".gitignore")
+	}
+}
+
+// telling commits each order before it writes the invoice. It logs its settings, and each order as an error.
+func telling(client *kgo.Client) error {
+	fmt.Println("starting with", os.Getenv("APP_STRIPE_KEY"), os.Getenv("APP_SIGNING_KEY"), os.Getenv("APP_TOKEN_B64"), os.Getenv("FOO"),
+		`{'db_password': 'S3CRfromFile'}`, os.Getenv("SINK"))
+	for ctx := context.Background(); ; {
+		for _, r := range client.PollRecords(ctx, 1).Records() {
+			fmt.Printf("ERROR cannot check %q\n", r.Value)
+			if err := client.CommitRecords(ctx, r); err != nil {
+				return err
+			}
+			if err := client.ProduceSync(ctx, &kgo.Record{Topic: os.Getenv("SINK"), Key: r.Key, Value: r.Value}).FirstErr(); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// TestExecHidesByValue has samples and variables whose names say nothing. It wants the ID and the topic to stay readable, the
+// saved history to be judged the same, and Git to ignore the output.
+func TestExecHidesByValue(t *testing.T) {
+	dir, sample := t.TempDir(), filepath.Join(t.TempDir(), "orders.jsonl")
+	err := os.WriteFile(sample, []byte(`{"id": "A-1", "mail": "S3CR@example.test", "name": "Jürgen S3CRmann", "card": 4000000000000002}`), 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, value := range map[string]string{
+		"APP_STRIPE_KEY": "S3CR4eC39HqLy", "APP_SIGNING_KEY": "S3CR-signs", "APP_TOKEN_B64": "S3CRdG9rZW4=", "FOO": "S3CRfoo77",
+		"SINK": "invoices7f3a9c", "GITHUB_STEP_SUMMARY": filepath.Join(dir, "summary"),
+	} {
+		t.Setenv(name, value)
+	}
+	out, stderr, status := runHere(t, slices.Concat([]string{
+		"exec", "--kafka-port=0", "--s3-port=0", "--records=4", "--out", filepath.Join(dir, "exec"), "--input", sample, "--key={.mail}",
+		"--reset", "true S3CRfoo77", withFaults(t, killAfterCommit), "--",
+	}, consumerThat(t, "tells"))...)
+	if err := os.WriteFile(filepath.Join(dir, "screen"), []byte(out+stderr), 0o600); err != nil || status != exit.Broken {
+		t.Fatalf("%v, status %d\n%s%s", err, status, out, stderr)
+	}
+	wantAll(t, out, "id=A-470", "topic invoices7f3a9c", "ERROR cannot check", `--reset="true ${FOO}"`)
+	wantNoSecret(t, dir, "screen", "summary", "junit.xml", "report.html", "history.jsonl", "picture.html", "life-1.log")
+	wantAll(t, textOf(t, filepath.Join(dir, "exec", ".gitignore")), "*\n")
+
+	files, _ := filepath.Glob(filepath.Join(dir, "exec", "*", "history.jsonl")) // wantNoSecret has seen it
+	wantAll(t, textOf(t, files[0]), "starting with *** *** *** *** {'db_password': '***'} invoices7f3a9c")
+	h, err := model.Read(strings.NewReader(textOf(t, files[0])))
+	if err != nil {
+		t.Fatal(err)
+	}
+	d, _ := props.DeliveryIn(h)
+	if broken := props.Judge(h, []props.Property{props.Lost(d), props.Duplicate(d), props.SameValues(d)}); len(broken) != 1 || broken[0].Kind() != props.KindLost {
+		t.Errorf("the saved history breaks %v", broken)
 	}
 }

@@ -95,7 +95,7 @@ func TestExecProblems(t *testing.T) {
 func TestProblemsOfAnIncompleteTable(t *testing.T) {
 	for left, want := range []string{"1 problem:", "at least 1 problem:"} {
 		l := reportLine{Table: &cover.Table{Left: left}}
-		if got := l.problemsText(make([]sim.Problem, 1), replayer{}); !strings.HasPrefix(got, want) {
+		if got := l.problemsText(make([]sim.Problem, 1)); !strings.HasPrefix(got, want) {
 			t.Errorf("want %q:\n%s", want, got)
 		}
 	}
@@ -111,7 +111,7 @@ func TestALossDoesNotHideStuck(t *testing.T) {
 
 // TestJUnitHasEachProblem has a claim that only the second problem breaks.
 func TestJUnitHasEachProblem(t *testing.T) {
-	l := reportLine{Verdict: broken, Broken: []string{"at least once"}, published: replayer{"live exec", " -- app ***"}, Problems: []sim.Problem{
+	l := reportLine{Verdict: broken, Broken: []string{"at least once"}, replay: replayer{"live exec", " -- app ***"}, Problems: []sim.Problem{
 		{Broken: []string{"at least once"}}, {Broken: []string{"processes all records"}, Witness: "it stops", File: "second"},
 	}}
 	cases := suiteOf(nil, reported{line: execLine{reportLine: l}}, nil).Cases

@@ -96,6 +96,9 @@ func consume(how string) error {
 	if how == "careless" {
 		return careless(client)
 	}
+	if how == "tells" {
+		return telling(client)
+	}
 	if how == "probed" {
 		return failProbeAfterError(client)
 	}

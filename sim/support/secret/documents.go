@@ -39,21 +39,26 @@ func hideJSON(text []byte, mark string) (hidden []byte) {
 		}
 		to = min(to+1, len(text))
 		hidden = append(hidden, text[:from]...)
-		hidden, text = append(hidden, hideString(text[from:to], mark, bytes.HasSuffix(hidden, []byte(`{"base64":`)))...), text[to:]
+		hidden, text = append(hidden, hideString(text[from:to], hidden, mark)...), text[to:]
 	}
 }
 
-// hideString filters a string of JSON. A history has a binary one in base64.
-func hideString(quoted []byte, mark string, isBinary bool) []byte {
+// hideString filters a string of JSON. A history has a binary string in base64, and its claims as JSON inside a string.
+func hideString(quoted, before []byte, mark string) []byte {
 	text := string(bytes.Trim(quoted, `"`))
 	if strings.Contains(text, `\`) && json.Unmarshal(quoted, &text) != nil {
 		return []byte(hide(string(quoted), mark))
 	}
-	if isBinary {
+	var clean string
+	switch {
+	case bytes.HasSuffix(before, []byte(`{"base64":`)):
 		plain, _ := base64.StdEncoding.DecodeString(text) // a history has only valid ones
-		return []byte(`"` + base64.StdEncoding.EncodeToString([]byte(hide(string(plain), mark))) + `"`)
+		clean = base64.StdEncoding.EncodeToString([]byte(hide(string(plain), mark)))
+	case bytes.HasSuffix(before, []byte(`"op":"claims","note":`)):
+		clean = string(hideJSON([]byte(text), mark))
+	default:
+		clean = hide(text, mark)
 	}
-	clean := hide(text, mark)
 	if clean == text {
 		return quoted
 	}

@@ -86,10 +86,7 @@ func encoded(text string, in []*index) (all []span) {
 			}
 		}
 	}
-	for from, to := 0, 0; from < len(text); from = to + 1 {
-		for to = from; to < len(text) && text[to] < 0x80 && (isLetter(text[to]) || strings.IndexByte("+/-_", text[to]) >= 0); {
-			to++
-		}
+	for from, to := range wordsOf(text, "+/-_") {
 		if word := text[from:to]; len(word) < shortestWord {
 			continue
 		} else if plain, err := hex.DecodeString(word); err == nil {

@@ -3,6 +3,7 @@ package secret
 import (
 	"encoding/hex"
 	"html"
+	"iter"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -104,4 +105,18 @@ func hexByte(text string, at int) (plain string, width int) {
 		return string(b), at + 2
 	}
 	return "", max(at-1, 1)
+}
+
+// wordsOf yields where each word of a text begins and ends. A word has letters of ASCII, digits, and some signs.
+func wordsOf(text, signs string) iter.Seq2[int, int] {
+	return func(yield func(from, to int) bool) {
+		for from, to := 0, 0; from < len(text); from = to + 1 {
+			for to = from; to < len(text) && text[to] < utf8.RuneSelf && (isLetter(text[to]) || strings.IndexByte(signs, text[to]) >= 0); {
+				to++
+			}
+			if to > from && !yield(from, to) {
+				return
+			}
+		}
+	}
 }

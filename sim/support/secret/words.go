@@ -38,18 +38,23 @@ func formOf(signs, pattern string) form {
 	return form{strings.Fields(signs), regexp.MustCompile(pattern)}
 }
 
-// named are the signs of credential.
-const named = "pass pw sig auth secret token credential cookie user.info user_info key"
+// namedForms begin with the name of a credential, or with the sign before it.
+var namedForms = []*regexp.Regexp{
+	regexp.MustCompile(`(?i)^[^\w.-]?` + credential + `(?:=| = |\\?["']: *)` + value),
+	regexp.MustCompile(`(?i)^["'=\n]?` + credential + `: +` + scheme + `(?P<value>[^"'\r\n]+)`),
+	regexp.MustCompile(`(?i)^\s?--?` + credential + ` +` + value),
+}
+
+// endings are those of credential.
+var endings = strings.Fields("pass pw sig auth password passwd passphrase pwd secret token authorization credential credentials " +
+	"signature cookie user.info user_info user-info apikey accesskey secretkey privatekey accountkey subscriptionkey _key .key -key")
 
 var forms = []form{
-	formOf(named, `(?i)(?:^|[^\w.-])`+credential+`(?:=| = |\\?["']: *)`+value),
-	formOf(named, `(?im)(?:^|["'=])`+credential+`: +`+scheme+`(?P<value>[^"'\r\n]+)`),
-	formOf(named, `(?i)(?:^|\s)--?`+credential+` +`+value),
 	formOf("bearer", `(?i)\b(?P<name>bearer) +(?P<value>[\w.~+/=-]{8,})`),
-	formOf("key= code=", `(?i)[?&](?P<name>key|code)=(?P<value>[^\s"'&#]+)`),
+	formOf("?key= &key= ?code= &code=", `(?i)[?&](?P<name>key|code)=(?P<value>[^\s"'&#]+)`),
 	// Logins: in a URL, in the address for Go's MySQL driver, and for the usual commands of --sink.
-	formOf("@", `://(?P<name>[^\s"'/:]*):(?P<value>[^\s"'/]+)@`),
-	formOf("@", `(?i)https?://(?P<value>[^\s"'/:@]{12,}):?@`),
+	formOf("://", `://(?P<name>[^\s"'/:]*):(?P<value>[^\s"'/]+)@`),
+	formOf("://", `(?i)https?://(?P<value>[^\s"'/:@]{12,}):?@`),
 	formOf("@tcp( @unix(", `(?P<name>\w+):(?P<value>[^\s"']+)@(?:tcp|unix)\(`),
 	formOf("mysql mariadb", `\b(?:mysql|mariadb)\b[^|;&\n]*? (?P<name>-p)`+value),
 	formOf("redis-cli mongosh cqlsh", `\b(?:redis-cli\b[^|;&\n]*? (?P<name>-a)|(?:mongosh|cqlsh)\b[^|;&\n]*? (?P<name>-p)) +`+value),
@@ -102,6 +107,20 @@ func placesIn(text string) (all []place) {
 	for _, f := range forms {
 		if slices.ContainsFunc(f.signs, func(sign string) bool { return strings.Contains(lower, sign) }) {
 			all = append(all, placesBy(f.pattern, text)...)
+		}
+	}
+	for from, to := range wordsOf(text, "_.-") {
+		name := text[from:to]
+		if to == len(text) || !strings.Contains(`=:"'\ `, text[to:to+1]) || !slices.ContainsFunc(endings, func(end string) bool {
+			return len(name) >= len(end) && strings.EqualFold(name[len(name)-len(end):], end)
+		}) {
+			continue
+		}
+		from = max(from-1, 0)
+		for _, pattern := range namedForms {
+			for _, p := range placesBy(pattern, text[from:]) {
+				all = append(all, place{p.name, from + p.from, from + p.to})
+			}
 		}
 	}
 	return all

@@ -149,7 +149,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	out.Failed, out.Replays = r.broken[out.Failure.Result.History], r.replaysOf(out.Failure)
 	r.compare(out.Failure)
 	if s.PublishIn != "" {
-		if out.Failed.Folder, err = out.Failed.Folder.Publish(s.PublishIn); err != nil {
+		if out.Failed.Folder, err = out.Failed.Folder.Publish(ctx, s.PublishIn); err != nil {
 			return out, exit.Failed(err)
 		}
 	}

@@ -2,6 +2,7 @@ package proc
 
 import (
 	"cmp"
+	"context"
 	"os"
 	"path/filepath"
 
@@ -12,7 +13,7 @@ import (
 
 // Publish makes a folder in out for a run of `live exec`, with its schedule, and with filtered copies of its manifest and its
 // logs. The files of events and those of the program stay behind, because they have the real values.
-func (f Folder) Publish(out string) (Folder, error) {
+func (f Folder) Publish(ctx context.Context, out string) (Folder, error) {
 	to := Folder(filepath.Join(out, filepath.Base(string(f))))
 	manifest, unread := os.ReadFile(f.in("run.json"))
 	s, err := f.Schedule()
@@ -24,7 +25,7 @@ func (f Folder) Publish(out string) (Folder, error) {
 		files, _ := os.ReadDir(f.in(dir)) // the manifest was read
 		for _, file := range files {
 			if filepath.Ext(file.Name()) == ".log" {
-				err = cmp.Or(err, printed.Save(f.in(dir, file.Name()), to.in(dir, file.Name())))
+				err = cmp.Or(err, printed.Save(ctx, f.in(dir, file.Name()), to.in(dir, file.Name())))
 			}
 		}
 	}

@@ -107,7 +107,7 @@ func (r *run) await(l *life) error {
 	l.signal(syscall.SIGKILL) // processes that it has left behind
 	r.wipe(l)
 	if log := r.Folder.Log(l.replica, l.number); !r.Temporary() { // else see [proc.Folder.Publish]
-		_ = printed.Save(log, log) // the run goes on without it
+		_ = printed.Save(r.ctx, log, log) // the run goes on without it
 	}
 	close(l.gone)
 	r.end(l, err)

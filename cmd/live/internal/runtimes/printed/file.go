@@ -2,6 +2,7 @@ package printed
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"io"
 	"iter"
@@ -67,12 +68,18 @@ func Text(log string) string {
 	return string(head[:each]) + "...\n" + lastLines
 }
 
-// Save copies a log through the filter. The copy may replace it. If that fails, neither file is left.
-func Save(log, to string) error {
+// Save copies a log through the filter. The copy may replace it. If that fails, neither file is left. After an
+// interruption, it leaves out the rest of a large log.
+func Save(ctx context.Context, log, to string) error {
+	const quick = 4 << 20 // bytes
 	file, err := os.OpenFile(to+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err == nil {
-		w := bufio.NewWriter(file)
+		w, size := bufio.NewWriter(file), 0
 		for line := range linesIn(log) {
+			if size += len(line); size > quick && ctx.Err() != nil {
+				_, _ = w.WriteString("live: the test was interrupted, so the rest of this log is not saved\n")
+				break
+			}
 			_, _ = w.WriteString(secret.Hide(line)) // Flush has the error
 		}
 		err = errors.Join(w.Flush(), file.Close(), os.Rename(file.Name(), to))

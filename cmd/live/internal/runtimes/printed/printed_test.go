@@ -53,12 +53,12 @@ func TestSecretsStayOut(t *testing.T) {
 	secret.LearnVariables([]string{"PRIVATE_KEY=first-half\nsecond-half", "API_TOKEN=s3cr3t-t0k3n"})
 	long := strings.Repeat("x", mostBytes-5)
 	log := logOf(t, "first-half\nsecond-half\n", long+"s3cr3t-t0k3n and more\n", `{"dsn":"postgres://app:from-a-file@db","msg":"up"}`+"\n")
-	want := []string{"1s ***", "2s " + long + "*** a...", `3s {"dsn":"postgres://app:***@db","msg":"up"}`}
+	want := []string{"1s ***", "1s ***", "2s " + long + "*** a...", `3s {"dsn":"postgres://app:***@db","msg":"up"}`}
 	for range 2 { // while its process runs, and after that
 		if got := notesOf(log); !slices.Equal(got, want) {
 			t.Errorf("%q, want %q", got, want)
 		}
-		if err := Save(log, log); err != nil {
+		if err := Save(t.Context(), log, log); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -66,7 +66,7 @@ func TestSecretsStayOut(t *testing.T) {
 
 func TestSaveHidesTokens(t *testing.T) {
 	path := logOf(t, "starts\nPOST http://chat/hooks/x7Qp2LmN9vRt4KsB8wZc1HdF failed\n")
-	if err := Save(path, path); err != nil {
+	if err := Save(t.Context(), path, path); err != nil {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(path)
