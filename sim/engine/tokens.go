@@ -22,7 +22,8 @@ func HideTokens(e *model.Event) {
 // that different places stay different.
 func WithoutTokens(text string) string { return secret.URLs(text) }
 
-// KeepNames tells package secret that the topics, groups and tables of some events stay readable, even if a variable has their name.
+// KeepNames tells package secret that the operations, topics, groups and tables of some events stay readable, even if a
+// variable or a sample has their name.
 func KeepNames(events []model.Event) {
 	names := make(map[string]bool)
 	for i := range events {
@@ -30,7 +31,7 @@ func KeepNames(events []model.Event) {
 		if kind, name, _ := strings.Cut(e.Sink, " "); kind == "table" || kind == "collection" {
 			names[name] = true
 		}
-		names[e.Group] = true
+		names[e.Group], names[e.Op] = true, true
 		for _, p := range e.Parts {
 			names[p.Topic] = true
 		}

@@ -34,8 +34,9 @@ func TestExecAfterKill(t *testing.T) {
 	}
 	folders := func() []string {
 		runs, _ := filepath.Glob(filepath.Join(out, "*", "lives"))
+		open, _ := filepath.Glob(filepath.Join(temp, "*", "runs"))
 		others, _ := filepath.Glob(filepath.Join(temp, "*"))
-		return append(runs, others...)
+		return slices.Concat(runs, open, others)
 	}
 	hanging := func() *exec.Cmd {
 		before, cmd := len(folders()), start([]string{"sleep", "600"}, "--start-timeout=1h")

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"compress/gzip"
 	"context"
 	"encoding/base64"
@@ -24,6 +25,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
 // careless commits each order, and then tells a web hook, with the ID in the path. It prints and passes on all
@@ -47,10 +49,10 @@ func careless(client *kgo.Client) error {
 	}
 }
 
-// wantNoSecret looks for "S3CR" and a card number in the files below a folder, also in the packed data of pages.
+// wantNoSecret looks for "S3CR", a town and a card number in the files below a folder, also in the packed data of pages.
 func wantNoSecret(t *testing.T, dir string, files ...string) {
 	t.Helper()
-	packed, leak, seen := regexp.MustCompile(`H4sI[\w+/=]+`), regexp.MustCompile(`.{0,40}(S3CR|4000000000000002).{0,20}`), ""
+	packed, leak, seen := regexp.MustCompile(`H4sI[\w+/=]+`), regexp.MustCompile(`.{0,40}(S3CR|Zqtown|4000000000000002).{0,20}`), ""
 	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() {
 			return err
@@ -157,7 +159,7 @@ func TestExecSecretsInErrors(t *testing.T) {
 	}
 }
 
-// telling commits each order before it writes the invoice. It logs its settings, and each order as an error.
+// telling commits each order before it writes the invoice and tells a web hook. It logs its settings, and each order as an error.
 func telling(client *kgo.Client) error {
 	fmt.Println("starting with", os.Getenv("APP_STRIPE_KEY"), os.Getenv("APP_SIGNING_KEY"), os.Getenv("APP_TOKEN_B64"), os.Getenv("FOO"),
 		`{'db_password': 'S3CRfromFile'}`, os.Getenv("SINK"))
@@ -170,6 +172,13 @@ func telling(client *kgo.Client) error {
 			if err := client.ProduceSync(ctx, &kgo.Record{Topic: os.Getenv("SINK"), Key: r.Key, Value: r.Value}).FirstErr(); err != nil {
 				return err
 			}
+			var order struct{ City, Customer string }
+			_ = json.Unmarshal(r.Value, &order) // the test misses what is not there
+			resp, err := http.Post(os.Getenv("HOOK_URL")+"/"+order.City+"/"+order.Customer+"/orders", "", bytes.NewReader(r.Value))
+			if err != nil {
+				return err
+			}
+			_ = resp.Body.Close()
 		}
 	}
 }
@@ -178,7 +187,8 @@ func telling(client *kgo.Client) error {
 // saved history to be judged the same, and Git to ignore the output.
 func TestExecHidesByValue(t *testing.T) {
 	dir, sample := t.TempDir(), filepath.Join(t.TempDir(), "orders.jsonl")
-	err := os.WriteFile(sample, []byte(`{"id": "A-1", "mail": "S3CR@example.test", "name": "Jürgen S3CRmann", "card": 4000000000000002}`), 0o600)
+	err := os.WriteFile(sample, []byte(`{"id": "A-1", "mail": "S3CR@example.test", "name": "Jürgen S3CRmann", "card": 4000000000000002,
+		"city": "Zqtown", "customer": "cust-S3CR88123"}`), 0o600)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -190,7 +200,7 @@ func TestExecHidesByValue(t *testing.T) {
 	}
 	out, stderr, status := runHere(t, slices.Concat([]string{
 		"exec", "--kafka-port=0", "--s3-port=0", "--records=4", "--out", filepath.Join(dir, "exec"), "--input", sample, "--key={.mail}",
-		"--reset", "true S3CRfoo77", withFaults(t, killAfterCommit), "--",
+		"--web=HOOK_URL", "--reset", "true S3CRfoo77", withFaults(t, killAfterCommit), "--",
 	}, consumerThat(t, "tells"))...)
 	if err := os.WriteFile(filepath.Join(dir, "screen"), []byte(out+stderr), 0o600); err != nil || status != exit.Broken {
 		t.Fatalf("%v, status %d\n%s%s", err, status, out, stderr)
@@ -206,7 +216,9 @@ func TestExecHidesByValue(t *testing.T) {
 		t.Fatal(err)
 	}
 	d, _ := props.DeliveryIn(h)
-	if broken := props.Judge(h, []props.Property{props.Lost(d), props.Duplicate(d), props.SameValues(d)}); len(broken) != 1 || broken[0].Kind() != props.KindLost {
+	broken := props.Judge(h, []props.Property{props.Lost(d), props.Duplicate(d), props.SameValues(d)})
+	if len(broken) != 1 || !strings.Contains(engine.OneLine(out), broken[0].Witness[:30]) || len(d.Review(h).Questions) > 0 {
 		t.Errorf("the saved history breaks %v", broken)
 	}
+	wantAll(t, props.HoldingLines(d.Review(h).Sinks), "/cust-*/orders: 3 rows for 3 records")
 }

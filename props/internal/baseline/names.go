@@ -1,6 +1,7 @@
 package baseline
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -78,7 +79,7 @@ func (p *Program) SinkAt(server, path string, keys map[string]bool) string {
 			}
 			name += part + between
 		}
-		name = strings.TrimSuffix(name, between)
+		name = p.learntName(strings.TrimSuffix(name, between), server+path)
 	}
 	// A statement can set paths apart that look alike, and count rows over several.
 	s := p.about(server + path)
@@ -89,6 +90,22 @@ func (p *Program) SinkAt(server, path string, keys map[string]bool) string {
 		return first + " " + s.Name
 	}
 	return s.Name
+}
+
+// learntName returns the name that a sink had before its history was saved. The address then has digests in the place of
+// values of samples, so name has * for more than what varies.
+func (p *Program) learntName(name, address string) string {
+	if !strings.Contains(address, "#") || !hiddenValue.MatchString(address) {
+		return name
+	}
+	alike := list.Filter(slices.Sorted(maps.Keys(p.Ref.Sinks)), func(learnt string) bool { return glob(name, learnt) })
+	sameValues := list.Filter(alike, func(learnt string) bool {
+		return list.All(hiddenValue.FindAllString(learnt, -1), func(digest string) bool { return strings.Contains(address, digest) })
+	})
+	if len(sameValues) == 0 || slices.Contains(sameValues, name) {
+		return name
+	}
+	return slices.MinFunc(sameValues, func(a, b string) int { return len(a) - len(b) })
 }
 
 // separator stands between the parts of a path.

@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/list"
 	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
@@ -62,13 +61,16 @@ func parseState(text string) (all []condition) {
 	return all
 }
 
+func isDigestOf(digest, text string) bool {
+	return strings.HasPrefix(digest, "#") && strings.HasSuffix(digest, fmt.Sprintf("%.4x", sha256.Sum256([]byte(text))))
+}
+
 // inState reports whether a row fits all conditions. A history has only the digest of a long or private text, and MySQL has 1 for true.
 func inState(f fields, all []condition) bool {
 	return all != nil && list.All(all, func(c condition) bool {
 		has := f[c.field]
 		equal := list.Any(c.values, func(v string) bool {
-			digest := fmt.Sprintf("%.4x", sha256.Sum256([]byte(v)))
-			return has == v || has == "#"+digest || has == model.DigestOfDigits+digest || has+v == "1true" || has+v == "0false"
+			return has == v || isDigestOf(has, v) || isDigestOf(v, has) || has+v == "1true" || has+v == "0false"
 		})
 		switch c.op {
 		case "!=", "<>", "is not":

@@ -2,6 +2,7 @@ package baseline
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -33,9 +34,15 @@ func (s Statement) varies(field string) bool {
 	return list.Any(s.Varying, func(name string) bool { return field == name || strings.HasPrefix(field, name+".") })
 }
 
+// hiddenValue is what a report has in the place of a sample's value. A statement may have been copied from there.
+var hiddenValue = regexp.MustCompile(`#n?[0-9a-f]{8}\b`)
+
 // Names reports whether a statement with this pattern as its Name is about a sink or place.
 func Names(pattern, name string) bool {
 	pattern, want, _ := CutState(model.Printable(pattern))
+	if strings.Contains(pattern, "#") {
+		pattern = hiddenValue.ReplaceAllString(pattern, "*")
+	}
 	name, state, _ := CutState(model.Printable(name))
 	if state != want {
 		return false

@@ -26,7 +26,7 @@ type watchedTest struct {
 
 // beginTest is [watchTest] for a test with a campaign. It replaces the results of earlier tests.
 func beginTest(t *testing.T) *watchedTest {
-	secret.LearnVariables(os.Environ())
+	secret.HideVariables(os.Environ())
 	test := watchTest(t)
 	test.campaign.Shard = shardFlag
 	test.nth = campaignsBegun[t] + 1

@@ -110,11 +110,13 @@ func TestSamples(t *testing.T) {
 			"byMail": {"other@example.test": 1}, "status": "Payment Pending", "unit": "box", "plan": "ON_HOLD", "cents": 1999, "limit": 300000}`),
 		[]byte("cust-88123"), []byte(`<order><customerName tier="Goldfinch">Ada Vexley</customerName></order>`),
 		[]byte("userName=x&phone=5550199887"), []byte("\x0a\x04{id}\x12\x0dbin@mail.test\x18\x01"),
+		[]byte("\x00\x08{id}\x30Wilhelmina Vexleyborough\x32the twenty-five letters 1"), []byte(`[123456, 1234.56]`),
 	)
 	wantHidden(t,
-		"<Erika Quillfeather>, <Quillfeather>, <Bremen>, <738291>, <erika@example.test>, <other@example.test>",
+		"<Erika Quillfeather>, <ERIKA QUILLFEATHER>, <Quillfeather>, <Bremen>, <738291>, <erika@example.test>, <other@example.test>",
 		"<4000000000000002> is <4000 0000 0000 0002>, of <de02120300000000202051>", "<call +49 170 5550123 about> 4700000001",
 		"profiles/<cust-88123>.json", "<Goldfinch> <Ada Vexley> <5550199887> <bin@mail.test>", `{"card": "<4000000000000002>"}`,
+		"<Wilhelmina Vexleyborough> has <123456> and <1234.56>",
 		"order-4700000001 Payment Pending box ON_HOLD 1999 300000 customerName userName byMail",
 		"Bremenhaven 17382915 at 73:82:91 cust-881234",
 	)

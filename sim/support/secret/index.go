@@ -1,6 +1,7 @@
 package secret
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 	"strings"
@@ -45,7 +46,9 @@ func entryOf(value string, k kind) entry {
 }
 
 func newIndex(entries []entry) *index {
-	slices.SortStableFunc(entries, func(a, b entry) int { return strings.Compare(a.letters, b.letters) })
+	slices.SortFunc(entries, func(a, b entry) int {
+		return cmp.Or(strings.Compare(a.letters, b.letters), int(a.kind-b.kind), len(a.lead)-len(b.lead), len(a.trail)-len(b.trail))
+	})
 	x := &index{entries, make([]uint64, 64+len(entries))}
 	for _, e := range entries {
 		word, bit := x.start([]byte(e.letters), len(e.letters) >= longCut)
@@ -97,7 +100,8 @@ func (x *index) longestAt(text string, l *letters, i int) (e entry, n int) {
 			return 1
 		})
 		next := 0 // a shorter value must end there
-		for j := min(at, len(x.entries)-1); j >= max(at-1, 0); j-- {
+		// The entries on both sides of rest have the most in common with it. Several may have the same letters.
+		for j := min(at, len(x.entries)-1); j >= 0 && (j >= at-1 || x.entries[j].letters == e.letters); j-- {
 			e = x.entries[j]
 			for n = 0; n < min(len(rest), len(e.letters)) && rest[n] == e.letters[n]; {
 				n++

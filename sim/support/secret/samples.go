@@ -1,11 +1,12 @@
 package secret
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
+	"sync"
 )
 
 var (
@@ -27,11 +28,16 @@ var (
 	partValue = regexp.MustCompile(`[\w.+-]+@[\w.-]+|\b[A-Za-z]*\d[A-Za-z\d]{7,}|^\p{Lu}\p{Ll}+ (?:\p{Lu}\S* )?(\p{Lu}\p{Ll}+)$`)
 )
 
+// samplesRead has the digest of each sample that was read. A test loads its samples several times.
+var samplesRead sync.Map
+
 // LearnSamples adds the values in some keys, headers and bodies of samples. Each may have any format.
 func LearnSamples(samples ...[]byte) {
 	var all []string
 	for _, data := range samples {
-		all = valuesIn(all, string(data))
+		if _, had := samplesRead.LoadOrStore(sha256.Sum256(data), true); !had {
+			all = valuesIn(all, string(data))
+		}
 	}
 	AddSamples(all)
 }
@@ -56,6 +62,9 @@ func valuesIn(all []string, data string) []string {
 		for _, value := range textValue.FindAllString(textName.ReplaceAllString(data, ",$1"), -1) {
 			all = withValue(all, value)
 		}
+		for _, value := range textsWithLength(data) {
+			all = withValue(all, value)
+		}
 		return all
 	}
 	field := ""
@@ -72,6 +81,23 @@ func valuesIn(all []string, data string) []string {
 			all = valuesIn(all, value)
 		case !stateField.MatchString(field) || !stateValue.MatchString(value):
 			all = withValue(all, value)
+		}
+	}
+	return all
+}
+
+// textsWithLength returns the texts that follow their length in binary data. Protobuf writes that as one byte, and Avro
+// doubles it. This byte may look like a letter of the text.
+func textsWithLength(data string) (all []string) {
+	const searched = 64 << 10 // bytes
+	if isPrintable(data) {
+		return nil
+	}
+	for i := range min(len(data), searched) {
+		for _, n := range []int{int(data[i]), int(data[i]) / 2} {
+			if rest := data[i+1:]; shortest <= n && n <= len(rest) && isPrintable(rest[:n]) {
+				all = append(all, rest[:n])
+			}
 		}
 	}
 	return all
@@ -98,7 +124,7 @@ func withValue(all []string, value string) []string {
 			if plainValue.MatchString(form) {
 				continue
 			}
-			if all = append(all, form); strings.Contains(form, "@") || strings.ContainsFunc(form, unicode.IsDigit) {
+			if all = append(all, form); len(form) >= distinct || strings.ContainsAny(form, "@0123456789") {
 				all = append(all, strings.ToLower(form), strings.ToUpper(form))
 			}
 		}

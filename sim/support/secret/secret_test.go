@@ -9,6 +9,7 @@ import (
 func forget() {
 	known.Store(new(knowledge))
 	clear(learned)
+	samplesRead.Clear()
 }
 
 func forgetAll(t testing.TB) { t.Cleanup(forget) }

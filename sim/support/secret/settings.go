@@ -41,22 +41,37 @@ func Learn(words ...string) {
 		if i > 0 && !strings.HasPrefix(text, "-") {
 			name = words[i-1]
 		}
-		found.pieces(name, text, isRandom)
+		found.pieces(text, namesPlace.MatchString(name), isRandom)
 	}
 	found.learn()
 }
 
 // LearnVariables adds each value of NAME=VALUE that is not plainly harmless.
-func LearnVariables(environment []string) {
-	var found settings
+func LearnVariables(environment []string) { variablesIn(environment).learn() }
+
+// HideVariables is [LearnVariables] for a process that simulates. Only [Hide] gets the values, so no history depends on them.
+func HideVariables(environment []string) {
+	found := variablesIn(environment)
+	for _, v := range found.known {
+		if !common.MatchString(v.Text) {
+			found.hidden = append(found.hidden, withLines(v.Text)...)
+		}
+	}
+	found.known = nil
+	found.learn()
+}
+
+func variablesIn(environment []string) *settings {
+	found := new(settings)
 	for _, v := range environment {
 		name, value, _ := strings.Cut(v, "=")
 		if name != "PWD" && name != "OLDPWD" {
 			found.credentials(v, append(placesBy(variable, v), places([]string{v}, 0)...))
 		}
-		unusual := found.pieces(name, value, isUnusual)
+		isPlace := namesPlace.MatchString(name) && !strings.ContainsAny(value, "=@") && !strings.Contains(value, "://")
+		unusual := found.pieces(value, isPlace, isUnusual)
 		switch {
-		case isPath(value) || strings.Contains(value, "://") || namesPlace.MatchString(name):
+		case isPath(value) || strings.Contains(value, "://") || isPlace:
 		case namesKey.MatchString(name) && !fieldPath.MatchString(value) && !harmless.MatchString(value):
 			found.known = append(found.known, Value{Text: value, Name: name})
 		case phrase.MatchString(value), withSigns.MatchString(value) && strings.ToLower(value) != value,
@@ -68,19 +83,19 @@ func LearnVariables(environment []string) {
 			found.hidden = append(found.hidden, withLines(string(plain)+"\n"+password)...)
 		}
 	}
-	found.learn()
+	return found
 }
 
 // settings collects what some variables or flags have.
 type settings struct {
-	known         []Value
-	hidden, paths []string
+	known          []Value
+	hidden, public []string
 }
 
 func (s *settings) learn() {
 	Add(s.known...)
 	remember(starred, s.hidden)
-	remember(public, s.paths)
+	remember(public, s.public)
 }
 
 func (s *settings) credentials(text string, all []place) {
@@ -94,14 +109,14 @@ func (s *settings) credentials(text string, all []place) {
 	}
 }
 
-// pieces adds the parts of a setting that may be secret, and reports whether it has any. Addresses and paths are none.
-func (s *settings) pieces(name, value string, maybeSecret func(piece string) bool) (found bool) {
+// pieces adds the parts of a setting that may be secret, and reports whether it has any. Addresses, paths and the names of places are none.
+func (s *settings) pieces(value string, isPlace bool, maybeSecret func(piece string) bool) (found bool) {
 	const fewest = 6 // a shorter piece is hidden only with the whole value
 	for _, p := range piece.FindAllString(address.ReplaceAllString(value, " "), -1) {
 		switch {
-		case isPath(p):
-			s.paths = append(s.paths, p)
-		case namesPlace.MatchString(name) && !strings.Contains(value, "://"):
+		case !maybeSecret(p) && !strings.Contains(p, "/"):
+		case isPlace || isPath(p):
+			s.public = append(s.public, p)
 		case maybeSecret(p):
 			found = true
 			parts := append(strings.Split(p, "/"), p)
@@ -135,5 +150,5 @@ func isRandom(piece string) bool {
 }
 
 func isPrintable(text string) bool {
-	return !strings.ContainsFunc(text, func(r rune) bool { return r == unicode.ReplacementChar || !unicode.IsPrint(r) && r != '\n' })
+	return !strings.ContainsFunc(text, func(r rune) bool { return r == unicode.ReplacementChar || !unicode.IsPrint(r) && !unicode.IsSpace(r) })
 }

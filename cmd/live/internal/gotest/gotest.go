@@ -90,7 +90,11 @@ func (g *Program) runCampaign(ctx context.Context, about description, o campaign
 			s.Seed, s.Input, s.Only, s.Records = saved.Seed, saved.Input, saved.Only, saved.Records
 			s = policy.TimingOf(saved).Stamp(s)
 		}
-		return g.playAndConfirm(ctx, s, w)
+		r, err := g.playAndConfirm(ctx, s, w)
+		if r != nil && about.stated().Samples != nil {
+			r.Folder.RemoveEvents()
+		}
+		return r, err
 	}
 	situations, omissions := about.specialInputShapes(g.capabilities(about), cmp.Or(g.Liveness, about.world().Liveness))
 	s := campaign.Subject{

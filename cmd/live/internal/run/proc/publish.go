@@ -31,3 +31,13 @@ func (f Folder) Publish(ctx context.Context, out string) (Folder, error) {
 	}
 	return to, err
 }
+
+// RemoveEvents removes the files of events, which have the real values of samples. The run cannot be audited any more.
+func (f Folder) RemoveEvents() {
+	files, _ := os.ReadDir(f.in("lives")) // it may have been removed
+	for _, file := range files {
+		if filepath.Ext(file.Name()) == filepath.Ext(f.Lives()) {
+			_ = os.Remove(f.in("lives", file.Name()))
+		}
+	}
+}
