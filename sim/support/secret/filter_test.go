@@ -98,6 +98,7 @@ func TestVariables(t *testing.T) {
 		// The program has read these from a file.
 		`{'db_password': '<fromFile91>'}`, `{"msg":"{\"token\":\"<fromFile92>\"}"}`, "<"+strings.Repeat("MIIEvQ81", 8)+">",
 		// Advice.
+		"DATABASE_URL: postgresql://app:app@localhost:5432/app",
 		`DB_PASSWORD=dummy app --password="$(cat file)" --token "${TOKEN}" GET /orders?key=4700000017`,
 	)
 }

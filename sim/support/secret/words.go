@@ -143,12 +143,16 @@ func spansOf(all []place, offset int) (spans []span) {
 	return spans
 }
 
+// exampleLogins are in the URLs that messages propose.
+var exampleLogins = []string{"user:password", "app:app"}
+
 // formsIn returns what looks like a credential in a text. A program may have read it from a file, so that this process
 // does not know it.
 func formsIn(text string) (all []span) {
 	at := 0
 	for line := range strings.Lines(text) {
-		all = append(all, spansOf(placesIn(line), at)...)
+		found := slices.DeleteFunc(placesIn(line), func(p place) bool { return slices.Contains(exampleLogins, p.name+":"+line[p.from:p.to]) })
+		all = append(all, spansOf(found, at)...)
 		if key := strings.TrimSpace(line); keyLine.MatchString(key) && strings.ToLower(key) != key {
 			all = append(all, span{at + strings.Index(line, key), at + strings.Index(line, key) + len(key), starred})
 		}
