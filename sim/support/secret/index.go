@@ -127,5 +127,6 @@ func (e entry) fits(text string, l *letters, i, n int) bool {
 		return false
 	}
 	after := text[l.spans[i+n-1][1]:]
-	return n >= longPart || strings.HasPrefix(after, "...") || after == "" && strings.ContainsFunc(e.letters[:n], unicode.IsDigit)
+	return n >= longPart || strings.HasPrefix(after, "...") || strings.HasPrefix(after, "…") ||
+		after == "" && strings.ContainsFunc(e.letters[:n], unicode.IsDigit)
 }
