@@ -32,7 +32,7 @@ func TestExecBrokenRule(t *testing.T) {
 		t.Fatalf("status %d, %+v, %s", status, l, stderr)
 	}
 	judgedAlike(t, l)
-	wantAll(t, l.Again, "--rule-command=output=", "--rule-command=input=")
+	wantAll(t, pasted(t, "replay: "+l.Again), leaks, "--rule-command=input=")
 	wantAll(t, textOf(t, report), `tests="2" failures="1"`, `name="output"`, "11 rows")
 	for _, path := range []string{report, l.File, l.Page, filepath.Join(filepath.Dir(l.File), "run.json")} {
 		if strings.Contains(textOf(t, path), password) {

@@ -97,6 +97,7 @@ func TestVariables(t *testing.T) {
 		"DEBUG 500 30000000 order-service order_id com.shop.BillingApp BillingApp orders7f3a9c21 4700000017",
 		// The program has read these from a file.
 		`{'db_password': '<fromFile91>'}`, `{"msg":"{\"token\":\"<fromFile92>\"}"}`, "<"+strings.Repeat("MIIEvQ81", 8)+">",
+		"INFO db password: <fromFile93>, {User:app Password:<fromFile94>} SIGNING_KEY=<fromFile> but token: expired at auth:8080",
 		// Advice.
 		"DATABASE_URL: postgresql://app:app@localhost:5432/app",
 		`DB_PASSWORD=dummy app --password="$(cat file)" --token "${TOKEN}" GET /orders?key=4700000017`,

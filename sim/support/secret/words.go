@@ -19,7 +19,7 @@ func Field(name string) bool {
 // credential matches the name of an option, a variable or a header whose value is one. Its end decides, so --token-url
 // and --max-tokens are not among them.
 const credential = `(?P<name>(?:[\w.-]*[_.-])?(?:pass|pw|sig|auth)|[\w.-]*(?:password|passwd|passphrase|pwd|secret|token|` +
-	`authorization|credentials?|signature|cookie|user.info|(?:api|access|secret|private|account|subscription)[_.-]?key))`
+	`authorization|credentials?|signature|cookie|user.info|(?:api|access|secret|private|account|subscription|signing|encryption)[_.-]?key))`
 
 const (
 	// scheme may come before the credential in a header.
@@ -42,12 +42,14 @@ func formOf(signs, pattern string) form {
 var namedForms = []*regexp.Regexp{
 	regexp.MustCompile(`(?i)^[^\w.-]?` + credential + `(?:=| = |\\?["']: *)` + value),
 	regexp.MustCompile(`(?i)^["'=\n]?` + credential + `: +` + scheme + `(?P<value>[^"'\r\n]+)`),
+	// Inside a sentence, only a value with a digit counts: not "token: expired".
+	regexp.MustCompile(`(?i)^[ \t{(]` + credential + `: *(?P<value>[a-z][^\s"',})\]]{4,}\d[^\s"',})\]]*)`),
 	regexp.MustCompile(`(?i)^\s?--?` + credential + ` +` + value),
 }
 
 // endings are those of credential.
 var endings = strings.Fields("pass pw sig auth password passwd passphrase pwd secret token authorization credential credentials " +
-	"signature cookie user.info user_info user-info apikey accesskey secretkey privatekey accountkey subscriptionkey _key .key -key")
+	"signature cookie user.info user_info user-info apikey accesskey secretkey privatekey accountkey subscriptionkey signingkey encryptionkey _key .key -key")
 
 var forms = []form{
 	formOf("bearer", `(?i)\b(?P<name>bearer) +(?P<value>[\w.~+/=-]{8,})`),
