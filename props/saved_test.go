@@ -45,8 +45,6 @@ func TestSavedWithoutSamples(t *testing.T) {
 		if got, says := judged(again, saved); got != want {
 			t.Errorf("%s: %s%s\nwant %s%s", name, got, says, want, said)
 		}
-			if (strings.HasPrefix(l, "    fails") || strings.HasPrefix(l, "    unless")) && secret.Hide(l) != l {
-				t.Log("ANSWER", name, l, secret.Hide(l))
 	}
 	if changed == 0 {
 		t.Error("no history has a value to hide")

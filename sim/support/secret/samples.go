@@ -20,8 +20,8 @@ var (
 	textName = regexp.MustCompile(`</?[\w:.-]+|(?:^|[&;\s])[\w:.-]{1,30}=([^=])`)
 	// plainValue matches one or two words in one case, as in "paid", "order.created" and "ON_HOLD", and a small or round number.
 	plainValue = regexp.MustCompile(`^([a-z]{1,12}([-_.][a-z]{1,12})?|[A-Z]{1,12}(_[A-Z]{1,12})?|[^\pL\d]?(\d[.,]?){0,5}[^\pL\d]?|\d{1,3}0+(\.0+)?)$`)
-	// A field that names a state may have more words, in any case.
-	stateField = regexp.MustCompile(`(?i)(status|state|type|kind|event|action|operation|level)"$`)
+	// A field that names a state may have more words, in any case. In a schema of Kafka Connect, "field" has a name.
+	stateField = regexp.MustCompile(`(?i)(status|state|type|kind|event|action|operation|level|"field)"$`)
 	stateValue = regexp.MustCompile(`^[A-Za-z]{1,24}([-_. /][A-Za-z]{1,12}){0,3}$`)
 	fieldName  = regexp.MustCompile(`^[$@]?[A-Za-z_][A-Za-z_. -]*\d{0,2}$`)
 	// partValue matches a part that a program may take from a longer value: an address, a number, or a last name.
