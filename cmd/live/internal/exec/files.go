@@ -43,7 +43,7 @@ type testFiles struct {
 	Layers  disk.Layers
 	Volumes []string // the absolute paths of --state
 	Allowed []string // those of --allow
-	Own     []string // the folders of the test in which programs write
+	Own     []string // the folders of the test in which programs write, with those of all runs
 	Journal string   // the file of [disk.Journal]
 }
 
@@ -66,7 +66,7 @@ func openTestFiles(config *Config, start *StartOptions, tempDir, certificates st
 	for _, typed := range config.State {
 		places, err := place.OfPrograms(typed, programDirsAndEnvs(config))
 		if err == nil {
-			f.Volumes, err = disk.Prepare(f.Volumes, places, append(workingDirs(config), config.Out, tempDir, certificates))
+			f.Volumes, err = disk.Prepare(f.Volumes, places, append(workingDirs(config), tempDir, certificates))
 		}
 		if err != nil {
 			return f, exit.Wrong("--state %s: %w", typed, err)
@@ -91,9 +91,9 @@ func layeredDirs(config *Config, allowed []string) []string {
 	})
 }
 
-// forRun gives the network of a run its layers. own are the folders of that run, and sockets those of its servers.
-func (f *testFiles) forRun(id string, network sandbox.Network, own, sockets []string) (disk.Files, error) {
-	files := disk.Files{Journal: disk.Journal{File: f.Journal, Run: id}, Own: slices.Concat(f.Own, realPaths(own)), Allowed: f.Allowed}
+// forRun gives the network of a run its layers. sockets are those of its servers.
+func (f *testFiles) forRun(id string, network sandbox.Network, sockets []string) (disk.Files, error) {
+	files := disk.Files{Journal: disk.Journal{File: f.Journal, Run: id}, Own: f.Own, Allowed: f.Allowed}
 	sockets = slices.DeleteFunc(slices.Clone(sockets), func(path string) bool { return path == "" })
 	var err error
 	files.Layered, err = f.Layers.Cover(network, slices.Concat(files.Own, f.Allowed, realPaths(sockets)))

@@ -76,7 +76,7 @@ func migrateOnNewServers(ctx context.Context, env *testEnv, m Member, before *en
 	command := env.router.newCommand(all, isolation, kafkaAndS3.Target, env.config.Hop.Partitions).Of(m.Name)
 	command.State = filepath.Join(env.router.tempDir(), "migrate-"+m.Name)
 	command.Dir = m.Dir
-	if command.Files, err = env.files.forRun(disk.Migration, isolation.network, nil, nil); err != nil {
+	if command.Files, err = env.files.forRun(disk.Migration, isolation.network, nil); err != nil {
 		return nil, err
 	}
 	if err := os.Mkdir(command.State, 0o700); err != nil {

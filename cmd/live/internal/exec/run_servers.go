@@ -3,8 +3,6 @@ package exec
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"os"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
@@ -66,7 +64,7 @@ func openRunServers(
 	if err != nil {
 		return nil, harness.Failed("the network of the run", err)
 	}
-	if err := s.protectFiles(setup, &env.files, cleanup); err != nil {
+	if s.files, err = env.files.forRun(setup.id, s.isolation.network, s.databaseAndWebServers.Sockets()); err != nil {
 		return nil, err
 	}
 	s.kafkaAndS3, err = programs.NewServers(s.isolation.network, len(setup.world.Procs()), setup.config.Brokers)
@@ -75,17 +73,6 @@ func openRunServers(
 	}
 	cleanup.add(s.kafkaAndS3.Close)
 	return s, nil
-}
-
-// protectFiles gives the run its layers. Its folder must exist for that, because it stays the real one.
-func (s *runServers) protectFiles(setup *runSetup, files *testFiles, cleanup *cleanupStack) (err error) {
-	folder := string(setup.folder)
-	if err := os.MkdirAll(folder, 0o700); err != nil {
-		return fmt.Errorf("making the folder of a run: %w", err)
-	}
-	cleanup.add(func() { _ = os.Remove(folder) }) // it is empty only if the run has not begun
-	s.files, err = files.forRun(setup.id, s.isolation.network, []string{folder}, s.databaseAndWebServers.Sockets())
-	return err
 }
 
 // failure returns why the run must not be judged, or nil.

@@ -91,7 +91,7 @@ func (g *Program) runCampaign(ctx context.Context, about description, o campaign
 			s = policy.TimingOf(saved).Stamp(s)
 		}
 		r, err := g.playAndConfirm(ctx, s, w)
-		if r != nil && about.stated().Samples != nil {
+		if r != nil && about.stated().Samples != nil && !g.Keep { // `live audit --run` needs those of a run that is kept
 			r.Folder.RemoveEvents()
 		}
 		return r, err

@@ -57,15 +57,12 @@ func Find(dir, id string) (Folder, Manifest, error) {
 }
 
 // Make creates the folder, with the manifest and the schedule. Only the user can read it, because histories have
-// the keys of records. It returns an error if the folder has a run. The folder of a run of `live exec` is temporary: see
+// the keys of records. It returns an error if the folder exists. The folder of a run of `live exec` is temporary: see
 // [scratch.Claim].
 func (f Folder) Make(m Manifest, s schedule.Schedule) error {
 	err := secret.MakeFolder(filepath.Dir(string(f)))
 	if err == nil {
 		err = os.Mkdir(string(f), 0o700)
-	}
-	if m.Temporary() && errors.Is(err, fs.ErrExist) { // the layers of the run need it earlier
-		err = nil
 	}
 	if err == nil {
 		if m.Temporary() {
