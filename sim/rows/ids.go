@@ -49,7 +49,7 @@ func numbers(text, start string, binary bool, yield func(string) bool) bool {
 		}
 		escaped := at >= 3 && text[at-3] == '%' // as in a URL: %22
 		alone := (!digit(at-1) || escaped) && !digit(at+idLength)
-		if (binary || alone) && !yield(text[at:at+idLength]) {
+		if (binary || alone) && !yield(strings.Clone(text[at:at+idLength])) { // or a history would keep the whole text
 			return false
 		}
 	}

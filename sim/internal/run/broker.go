@@ -40,4 +40,5 @@ func (b *Broker) End() {
 	close(b.run.stopping)
 	b.run.admin.Close()
 	b.run.cluster.Close()
+	b.run = nil // the result of a run may refer to its broker for long
 }

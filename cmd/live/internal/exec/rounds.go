@@ -36,7 +36,19 @@ func canHaveRounds(config *Config, known *discoveredProgram, firstRun writeStats
 	oneSource := len(source.Further)+len(source.Lookups) == 0 && source.Later == nil
 	plainInput := !config.NewGroup && oneSource && known.RecordsPerRun == config.Hop.Records
 	suitableProgram := separateResults && oneProcess && endsAtCommit
-	return suitableProgram && plainInput
+	return suitableProgram && plainInput && !hasLargeRequests(known.firstBaselineHistory)
+}
+
+// hasLargeRequests reports whether a run sends so much that the servers would need too much memory for many rounds of it.
+func hasLargeRequests(h *model.History) bool {
+	const most = 8 << 20
+	var bytes int64
+	for _, e := range h.Events() {
+		if e.Kind == model.Request || e.Kind == model.Call {
+			bytes += e.Bytes
+		}
+	}
+	return bytes > most
 }
 
 // roundCounts counts the rounds after the first of a run: those that have counted, and those that were played again.
