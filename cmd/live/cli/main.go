@@ -37,6 +37,10 @@ func Main(own ...sim.World) {
 	}
 	cobra.EnableCommandSorting = false // the help begins with what most users need
 	ctx, _ := halt.OnSignal()
+	// For a program under test, SIGTERM is a fault. And the process that has started the clock ends all that is on it.
+	if isProgram := len(os.Args) > 1 && os.Args[1] == "process"; !isProgram && !clock.Jumps() {
+		halt.Enforce(ctx, exit.Undecided)
+	}
 	os.Exit(run(ctx, os.Args[1:], streams{out: os.Stdout, err: os.Stderr}))
 }
 

@@ -97,6 +97,7 @@ func (s *Simulator) Main() {
 		}
 	}
 	ctx, _ := halt.OnSignal()
+	halt.Enforce(ctx, exit.Undecided)
 	os.Exit(s.Run(ctx, os.Args[1:], os.Stdout, os.Stderr))
 }
 

@@ -117,7 +117,7 @@ func (p *Pool) do(ctx context.Context, j *job, progress func(*sim.Explored)) (*m
 	}
 	cmd := exec.CommandContext(ctx, p.program, workerCommand)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // it reports what it has found so far
-	cmd.WaitDelay = 5 * time.Second
+	cmd.WaitDelay = 3 * time.Second                                          // before [halt.Enforce] ends this process
 	cmd.Stdin = bytes.NewReader(text)
 	var stderr ends
 	cmd.Stderr = &stderr

@@ -34,6 +34,7 @@ func watchTest(t *testing.T) *watchedTest {
 	}
 	test.withdrawOnLaterFailure()
 	ctx, unnotify := halt.OnSignal()
+	unenforce := halt.Enforce(ctx, 1)
 	cancel := func() {}
 	margin := reportMargin()
 	if deadline, has := t.Deadline(); has {
@@ -55,6 +56,7 @@ func watchTest(t *testing.T) *watchedTest {
 			}
 		}
 		unwatch()
+		unenforce()
 		cancel()
 		unnotify()
 	}

@@ -104,7 +104,7 @@ func end(name, why string, s schedule.Schedule) {
 		"`live exec -- COMMAND` tests the program as it is, in real time. See: %s\n"+
 		"the schedule and the goroutines of this run: %s\n", name, why, manual.Command("docs/tutorials/exec.md"), save(text))
 	halt.Abandon("a run that cannot end: " + why)
-	os.Exit(3)
+	halt.Exit(3)
 }
 
 // save returns the name of a new file with a text, or why there is none.

@@ -74,6 +74,7 @@ func Start(test string, nth, workers int, flags ...string) (*Pool, error) {
 		if err := cmd.Start(); err != nil {
 			return err
 		}
+		halt.Adopt(cmd.Process)
 		p.workers = append(p.workers, cmd)
 		return nil
 	}

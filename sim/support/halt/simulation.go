@@ -2,7 +2,6 @@ package halt
 
 import (
 	"context"
-	"os"
 	"sync/atomic"
 	"time"
 )
@@ -23,7 +22,7 @@ func Watch(ctx context.Context, grace time.Duration, last func(cut *Error, soFar
 		if cut := In(context.Cause(ctx)); cut != nil {
 			cause.CompareAndSwap(nil, cut)
 			if time.Sleep(grace); Abandon(cut.By) {
-				os.Exit(1)
+				Exit(1)
 			}
 		}
 	})
