@@ -39,6 +39,7 @@ var arrows = []struct {
 	{"sim/internal/crashes", []string{"model", "props", "sim/internal/situation"}},
 	{"sim/support/tables", []string{"model", "sim/decode", "sim/rows", "sim/support/sqltext"}},
 	{"sim/support/lake/...", []string{"sim/decode", "sim/support/lake/internal/..."}},
+	{"sim/support/budget", []string{"sim/support/harness", "sim/support/manual"}},
 	{"sim/support/keeper", []string{"sim/support/scratch"}},
 	{"sim/support/fit", []string{"sim/support/secret"}},
 	{"sim/support/logline", []string{"sim/support/fit", "sim/support/secret"}},
@@ -60,7 +61,7 @@ var arrows = []struct {
 	{"sim/internal/dates", nil},
 	{"sim/internal/expiry", []string{"model"}},
 	{"sim/internal/variety", []string{"sim/tap"}},
-	{"sim/input", []string{"model", "sim/engine", "sim/internal/dates", "sim/internal/variety", "sim/rows", "sim/schedule", "sim/tap"}},
+	{"sim/input", []string{"model", "sim/decode", "sim/engine", "sim/internal/dates", "sim/internal/variety", "sim/rows", "sim/schedule", "sim/tap"}},
 	{"sim/registry", []string{"model", "sim/decode/...", "sim/input", "sim/rows", "sim/serve", "sim/tap"}},
 	{"sim/database", []string{"sim/worlds/database"}},
 	{"sim/postgres/...", []string{"model", "sim/decode", "sim/postgres/...", "sim/rows", "sim/rule", "sim/serve", "sim/tap"}},
@@ -92,7 +93,7 @@ var arrows = []struct {
 		"sim/internal/rapidcheck", "sim/internal/shrink", "sim/internal/bound", "sim/internal/everyday",
 	}},
 	// Only a test of the manual uses it. The policy computes its examples for slow sinks, so they cannot be outdated.
-	{"docs/internal/reference", []string{"sim/engine", "sim/input", "sim/schedule", "sim/support/policy", "sim/support/probe"}},
+	{"docs/internal/reference", []string{"sim/engine", "sim/input", "sim/schedule", "sim/support/budget", "sim/support/policy", "sim/support/probe"}},
 	{"cmd/simrun/cli", []string{
 		"cmd/internal/merge", "cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule", "sim/shard",
 		"sim/story",

@@ -20,7 +20,7 @@ func (s *scan) base64(in input) (bool, error) {
 		return true, within("base64", s.unpacked(in, data))
 	}
 	if in.depth >= s.maxDepth() && signed(data) {
-		return true, errDepth
+		return true, s.tooManyLayers()
 	}
 	if len(data) < 16 && signed(data) { // too short to be more than the first bytes
 		return false, nil

@@ -54,7 +54,8 @@ func (s *scan) cells(names []string) func([]string) error {
 // eachRecord skips the header, its repetitions in a file that was appended to, and lines of empty cells. Data is
 // the text, or its beginning.
 func eachRecord(text io.Reader, data []byte, comma rune, each func(cells []string) error) error {
-	r := csv.NewReader(text)
+	source := &csvSource{text: text}
+	r := csv.NewReader(source)
 	r.Comma, r.TrimLeadingSpace = comma, comma != '\t'
 	// If no cell begins with a quote, quotes are plain characters, as in JSON that was printed into a cell.
 	r.LazyQuotes = bytes.IndexByte(data, '"') > 0 &&
@@ -65,6 +66,7 @@ func eachRecord(text io.Reader, data []byte, comma rune, each func(cells []strin
 	r.ReuseRecord = true
 	for err == nil {
 		var cells []string
+		source.inRow = 0
 		cells, err = r.Read()
 		if errors.Is(err, io.EOF) {
 			return nil

@@ -1,21 +1,13 @@
 package decode
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path"
 	"strings"
-)
 
-// The limits of a [Decoder] that sets none.
-const (
-	DefaultMaxSize  = 256 << 20
-	DefaultMaxDepth = 8
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 )
-
-// ErrLimit is the cause of an error if the data unpacks to too many bytes, or has too many layers.
-var ErrLimit = errors.New("over the limit")
 
 // ErrText is the cause of an error if [Query.Raw] meets a line in no known format.
 var ErrText = errors.New("text in no known format")
@@ -108,22 +100,6 @@ func (d Decoder) Scan(name string, data []byte, q Query, yield func(row any) err
 	return d.explain(s.read(input{name: name, data: data}))
 }
 
-func (d Decoder) maxSize() int64 { return cmp.Or(d.MaxSize, DefaultMaxSize) }
-func (d Decoder) maxDepth() int  { return cmp.Or(d.MaxDepth, DefaultMaxDepth) }
-
-var errDepth = fmt.Errorf("%w", ErrLimit)
-
-// explain adds the limit to an error about it.
-func (d Decoder) explain(err error) error {
-	switch {
-	case errors.Is(err, errDepth):
-		return fmt.Errorf("%w of %d layers", err, d.maxDepth())
-	case errors.Is(err, ErrLimit):
-		return fmt.Errorf("%w of %d unpacked bytes", err, d.maxSize())
-	}
-	return err
-}
-
 // scan is the state of one call.
 type scan struct {
 	Decoder
@@ -146,8 +122,14 @@ func (in input) extension() string { return strings.ToLower(path.Ext(in.name)) }
 func (s *scan) left() int64 { return s.maxSize() - s.spent }
 
 func (s *scan) emit(row any) error {
+	if over, is := row.(budget.Budget); is {
+		return over
+	}
 	if s.yield != nil {
 		return s.yield(row)
+	}
+	if int64(len(s.rows)) >= budget.Rows.Size {
+		return budget.Rows
 	}
 	s.rows = append(s.rows, row)
 	return nil
@@ -212,7 +194,7 @@ func (s *scan) unpacked(outer input, data []byte) error {
 		return ErrLimit
 	}
 	if outer.depth >= s.maxDepth() {
-		return errDepth
+		return s.tooManyLayers()
 	}
 	return s.read(outer.inner(data))
 }

@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"math"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 )
 
 var errTorn = errors.New("JSON that is cut off or damaged")
@@ -16,7 +19,7 @@ func namedJSON(extension string) bool {
 func opens(c byte) bool { return c == '{' || c == '[' }
 
 // documents appends the rows of the JSON objects and arrays that text begins with, up to the first line end outside
-// them. It returns how many bytes it read, or 0 if that line has anything else.
+// them. It returns how many bytes it read, or 0 if that line has anything else. The last row is [budget.Nesting] if it is over that.
 func (s *scan) documents(rows []any, text []byte) (_ []any, n int) {
 	for seen := false; n < len(text); {
 		switch c := text[n]; {
@@ -28,10 +31,13 @@ func (s *scan) documents(rows []any, text []byte) (_ []any, n int) {
 		case !opens(c):
 			return rows, 0
 		}
-		document := text[n : n+extent(text[n:])]
-		if len(document) == 0 {
+		size, err := brackets(text[n:], budget.Nesting.Size)
+		if errors.Is(err, ErrLimit) {
+			return append(rows, budget.Nesting), len(text)
+		} else if size == 0 {
 			return rows, 0
 		}
+		document := text[n : n+size]
 		n, seen = n+len(document), true
 		if s.Raw {
 			rows = append(rows, json.RawMessage(document))
@@ -46,20 +52,24 @@ func (s *scan) documents(rows []any, text []byte) (_ []any, n int) {
 	return rows, n
 }
 
-// maxNesting is how deep the brackets of JSON may be.
-const maxNesting = 500
-
 // extent returns the size of the object or array that text begins with, or 0 if it does not end. It looks only at
 // brackets and quotes. It gives up at the first sign of a torn line, so that such a line does not take the next ones
 // with it.
 func extent(text []byte) int {
-	size, _ := measure(text)
+	size, _ := brackets(text, budget.Nesting.Size)
 	return size
 }
 
-// measure is extent, and also reports whether the text is torn, so that more of it would not help.
+// measure is extent, and also reports whether the text is torn, so that more of it would not help. It is for the rows of a stream,
+// which are not parsed, and so may have any depth.
 func measure(text []byte) (size int, torn bool) {
-	depth := 0
+	size, err := brackets(text, math.MaxInt64)
+	return size, err != nil
+}
+
+// brackets is extent with the reason why it has given up.
+func brackets(text []byte, deepest int64) (size int, _ error) {
+	var depth int64
 	for i := 0; i < len(text); i++ {
 		switch text[i] {
 		case '"':
@@ -67,21 +77,23 @@ func measure(text []byte) (size int, torn bool) {
 				if text[i] == '\\' {
 					i++
 				} else if text[i] == '\n' {
-					return 0, true
+					return 0, errTorn
 				}
 			}
 		case '{', '[':
 			before := bytes.TrimSpace(text[:i])
-			if depth++; depth > maxNesting || i > 0 && strings.IndexByte(":,[", before[len(before)-1]) < 0 {
-				return 0, true
+			if depth++; depth > deepest {
+				return 0, budget.Nesting
+			} else if i > 0 && strings.IndexByte(":,[", before[len(before)-1]) < 0 {
+				return 0, errTorn
 			}
 		case '}', ']':
 			if depth--; depth == 0 {
-				return i + 1, false
+				return i + 1, nil
 			}
 		}
 	}
-	return 0, false
+	return 0, nil
 }
 
 // scalar reads text that is a JSON string, number, bool or null.

@@ -141,7 +141,7 @@ func TestLimits(t *testing.T) {
 			t.Errorf("%s over the size: %v", name, err)
 		}
 		_, err := decode.Decoder{MaxDepth: 2}.Inner(layer(layer(layer(data))))
-		if !strings.HasSuffix(fmt.Sprint(err), "over the limit of 2 layers") {
+		if !strings.HasSuffix(fmt.Sprint(err), "over the budget for layers (2)") {
 			t.Errorf("%s over the depth: %v", name, err)
 		}
 	}

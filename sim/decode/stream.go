@@ -50,7 +50,7 @@ func peek(r io.Reader) ([]byte, io.Reader, error) {
 // stream emits the rows of one layer. From here on, in.data is only the beginning of the layer.
 func (s *scan) stream(in input, r io.Reader) (err error) {
 	if in.depth > s.maxDepth() {
-		return errDepth
+		return s.tooManyLayers()
 	}
 	if in.data, r, err = peek(r); err != nil || len(in.data) == 0 {
 		return err

@@ -3,10 +3,12 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -29,7 +31,7 @@ type Input struct {
 }
 
 // Feed writes each input when it is due, until stopping is closed. The run began at began. The client needs
-// [kgo.ManualFlushing], so that every run has the same batches, and [ByLane].
+// [kgo.ManualFlushing], so that every run has the same batches, [ByLane] and [ForLargeInputs].
 func Feed(stopping <-chan struct{}, client *kgo.Client, began time.Time, inputs []Input) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -63,7 +65,9 @@ func Feed(stopping <-chan struct{}, client *kgo.Client, began time.Time, inputs 
 		if ctx.Err() != nil {
 			return nil
 		}
-		if err != nil {
+		if errors.As(err, new(*TooLargeError)) {
+			return err
+		} else if err != nil {
 			return fmt.Errorf("appending the input at %v: %w", at, err)
 		}
 		inputs = inputs[n:]
@@ -101,6 +105,15 @@ func appendAll(ctx context.Context, client *kgo.Client, inputs []Input) error {
 	}
 	if err := client.Flush(ctx); err != nil {
 		return err
+	}
+	var tooLarge *TooLargeError
+	for i, err := range errs {
+		if errors.Is(err, kerr.MessageTooLarge) && (tooLarge == nil || inputs[i].size() > tooLarge.Bytes) {
+			tooLarge = &TooLargeError{inputs[i].Topic, inputs[i].size()}
+		}
+	}
+	if tooLarge != nil {
+		return tooLarge
 	}
 	for i, err := range errs {
 		if err != nil {

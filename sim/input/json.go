@@ -27,19 +27,30 @@ func (s span) children(text []byte) (all []span) {
 	d := json.NewDecoder(bytes.NewReader(s.in(text)))
 	open, _ := d.Token()
 	for d.More() {
-		name := strconv.Itoa(len(all))
-		if open == json.Delim('{') {
-			key, _ := d.Token()
-			name, _ = key.(string)
-		}
-		child, _ := nextValue(d)
-		child = span{s.start + child.start, s.start + child.end, name, name}
-		if s.path != "" {
-			child.path = s.path + "." + name
-		}
+		child := s.below(nextName(d, open, len(all)))
+		value, _ := nextValue(d)
+		child.start, child.end = s.start+value.start, s.start+value.end
 		all = append(all, child)
 	}
 	return all
+}
+
+// nextName reads the name of the next value after an opening bracket. In an array, that is its index.
+func nextName(d *json.Decoder, open json.Token, index int) string {
+	if open != json.Delim('{') {
+		return strconv.Itoa(index)
+	}
+	key, _ := d.Token()
+	name, _ := key.(string)
+	return name
+}
+
+// below returns the names of a value in s.
+func (s span) below(name string) span {
+	if s.path == "" {
+		return span{name: name, path: name}
+	}
+	return span{name: name, path: s.path + "." + name}
 }
 
 var anyMark = regexp.MustCompile(`\{(id|uuid|int|n)\}`)
@@ -47,20 +58,28 @@ var anyMark = regexp.MustCompile(`\{(id|uuid|int|n)\}`)
 // leaves returns the strings and numbers in an object or array, in their order. A mark may stand for a number.
 func leaves(text []byte) (all []span) {
 	text = anyMark.ReplaceAllFunc(text, func(mark []byte) []byte { return bytes.Repeat([]byte("1"), len(mark)) })
-	var add func(span)
-	add = func(parent span) {
-		for _, s := range parent.children(text) {
-			switch text[s.start] {
-			case '{', '[':
-				add(s)
-			case 't', 'f', 'n':
-			default:
-				all = append(all, s)
+	if !json.Valid(text) {
+		return nil
+	}
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	var add func(at span) // reads the next value, in one pass over the text
+	add = func(at span) {
+		at.start = len(text) - len(bytes.TrimLeft(text[d.InputOffset():], " \t\r\n,:"))
+		token, _ := d.Token()
+		switch token.(type) {
+		case string, json.Number:
+			at.end = int(d.InputOffset())
+			all = append(all, at)
+		case json.Delim:
+			for i := 0; d.More(); i++ {
+				add(at.below(nextName(d, token, i)))
 			}
+			_, _ = d.Token() // the closing bracket
 		}
 	}
-	if json.Valid(text) {
-		add(span{end: len(text)})
+	if start := bytes.TrimSpace(text); start[0] == '{' || start[0] == '[' {
+		add(span{})
 	}
 	return all
 }

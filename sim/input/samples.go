@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/sim/decode"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 	"github.com/hopcheck/hopcheck/sim/tap"
@@ -99,6 +100,9 @@ func (s Samples) read() (all []template, err error) {
 		if s.Key != "" {
 			t.setKey(s.Key)
 		}
+		if err := t.checkBudgets(); err != nil {
+			return nil, err
+		}
 		parts = append(parts, t.key, t.value)
 		for _, h := range t.headers {
 			parts = append(parts, h.Value)
@@ -106,6 +110,17 @@ func (s Samples) read() (all []template, err error) {
 	}
 	secret.LearnSamples(parts...)
 	return all, nil
+}
+
+// checkBudgets returns an error if the test could not read the sample back, because it unpacks to too much or is nested too deeply.
+func (t template) checkBudgets() error {
+	for _, data := range [][]byte{t.value, t.key} {
+		err := decode.Decoder{}.Scan("", data, decode.Query{Raw: true}, func(any) error { return nil })
+		if errors.Is(err, decode.ErrLimit) {
+			return fmt.Errorf("%.200s cannot be read: %w", t.where, err)
+		}
+	}
+	return nil
 }
 
 func (t *template) setKey(text string) {

@@ -2,7 +2,9 @@ package rows
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -13,10 +15,12 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// Reader finds IDs and rows. It is safe for concurrent use.
+// Reader finds IDs and rows. It is safe for concurrent use. Data that is over a budget ends the test: a method then panics with
+// the result of [budget.End], as it does if a format of the user fails.
 type Reader struct {
 	Decoder decode.Decoder
 	// First and Count say which IDs were given out: Count of them, from [ID] of First. Count 0: any.
@@ -27,6 +31,7 @@ type Reader struct {
 	Keys []string
 
 	schemas Schemas
+	depth   int64 // how many objects and lists are around the value that a copy reads
 }
 
 // Record returns the rows of a Kafka record.
@@ -177,6 +182,7 @@ func (r Reader) label(outer *node, name string, data []byte) {
 // content decodes data. If that fails, the one result has the error, and the IDs that the bytes show.
 func (r Reader) content(name string, data []byte) []*node {
 	values, err := r.Decoder.Rows(name, data)
+	endIfOverBudget(name, data, err)
 	whole := new(node)
 	r.take(whole, "", values, 0)
 	if err == nil && !r.misread(data, values, whole.allIDs()) {
@@ -187,6 +193,14 @@ func (r Reader) content(name string, data []byte) []*node {
 		raw.err = err.Error()
 	}
 	return []*node{raw}
+}
+
+// endIfOverBudget takes the error of decoding some data. Each further try would cost as much time and memory, and give no verdict.
+func endIfOverBudget(name string, data []byte, err error) {
+	if errors.Is(err, decode.ErrLimit) {
+		what := cmp.Or(model.Printable(name), "a record, row or request")
+		panic(budget.End("the test cannot read %s of %s: %w", what, budget.Bytes.Text(int64(len(data))), err))
+	}
 }
 
 // rowsOf returns at least one row. An ID in a key, a header or a path counts for data without IDs, and for a single

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
@@ -34,11 +35,15 @@ type node struct {
 
 // take adds a value to n. layers counts the encoded fields around it.
 func (r Reader) take(n *node, name string, value any, layers int) {
+	if r.depth > budget.Nesting.Size+1 { // the rows are a list too
+		panic(budget.End("the test cannot read a record, row or request: it is %w", budget.Nesting))
+	}
 	switch v := value.(type) {
 	case nil:
 	case decode.Message:
 		r.take(n, name, map[string]any(v), layers)
 	case map[string]any:
+		r.depth++
 		for _, key := range slices.Sorted(maps.Keys(v)) {
 			into, ids := n, slices.Collect(r.find(key, false))
 			if len(ids) > 0 { // rows by their IDs
@@ -48,6 +53,7 @@ func (r Reader) take(n *node, name string, value any, layers int) {
 			r.take(into, below(name, neutral(key, ids)), v[key], layers)
 		}
 	case []any:
+		r.depth++
 		for _, element := range v {
 			one := new(node)
 			r.take(one, name, element, layers)
@@ -103,6 +109,7 @@ func (r Reader) open(n *node, name string, field []byte, layers int) bool {
 		return false
 	}
 	values, err := r.Decoder.Inner(field)
+	endIfOverBudget("", field, err)
 	if err != nil {
 		n.err = err.Error()
 	}

@@ -76,14 +76,25 @@ func (c *Conn) start() {
 
 // Write takes requests, also in parts, and submits each to the gate when it is complete.
 func (c *Conn) Write(b []byte) (int, error) {
+	crossings, err := c.completed(b)
+	if err != nil {
+		return 0, err
+	}
+	for _, x := range crossings {
+		c.life.gate.Submit(x)
+	}
+	return len(b), nil
+}
+
+// completed returns the requests that end in b.
+func (c *Conn) completed(b []byte) ([]*Crossing, error) {
 	c.mu.Lock()
+	defer c.mu.Unlock() // reading a record may panic
 	if c.wd.Passed() {
-		c.mu.Unlock()
-		return 0, os.ErrDeadlineExceeded
+		return nil, os.ErrDeadlineExceeded
 	}
 	if c.closed {
-		c.mu.Unlock()
-		return 0, net.ErrClosed
+		return nil, net.ErrClosed
 	}
 	whole := b // cut makes copies
 	if len(c.partial) > 0 {
@@ -95,11 +106,7 @@ func (c *Conn) Write(b []byte) (int, error) {
 	for i, f := range frames {
 		crossings[i] = c.request(f)
 	}
-	c.mu.Unlock()
-	for _, x := range crossings {
-		c.life.gate.Submit(x)
-	}
-	return len(b), nil
+	return crossings, nil
 }
 
 // request decodes a frame of the process; the caller holds mu.

@@ -31,6 +31,7 @@ type Identify func(r Raw) (id string, from model.Position)
 type Names struct {
 	identify Identify
 	classify Classify
+	failed   func(error)
 
 	mu        sync.Mutex
 	topics    map[[16]byte]string
@@ -49,6 +50,10 @@ type Classify func(r Raw) (class, cell string)
 // uses the names.
 func (n *Names) ClassifyWith(c Classify) { n.classify = c }
 
+// FailWith sets the function that ends the run if a batch of records is too large to unpack. The default panics. Call it before
+// anything else uses the names.
+func (n *Names) FailWith(failed func(error)) { n.failed = failed }
+
 // NewNames returns the names of a new run. If identify is nil, the ID of a record is the digest of its value.
 func NewNames(identify Identify) *Names {
 	if identify == nil {
@@ -56,6 +61,7 @@ func NewNames(identify Identify) *Names {
 	}
 	return &Names{
 		identify:  identify,
+		failed:    panicWith,
 		topics:    make(map[[16]byte]string),
 		members:   make(map[string]string),
 		producers: make(map[int64]int64),

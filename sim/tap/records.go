@@ -2,6 +2,7 @@ package tap
 
 import (
 	"encoding/binary"
+	"errors"
 	"iter"
 	"slices"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 )
 
 // Attribute bits of a record batch.
@@ -21,7 +23,14 @@ const (
 // maxRecords limits the number of records in a batch, so that a corrupt number cannot use up the memory.
 const maxRecords = 1 << 20
 
-var decompressor = kgo.DefaultDecompressor()
+// Decompressor unpacks a batch of records, up to the budget for that. franz-go has such a decompressor only in a client.
+var Decompressor = func() kgo.Decompressor {
+	client, _ := kgo.NewClient(kgo.MaxDecompressBatchBytes(int(budget.Batch.Size)), kgo.DisableClientMetrics()) // it never connects
+	defer client.Close()
+	return client.OptValue(kgo.WithDecompressor).(kgo.Decompressor)
+}()
+
+func panicWith(err error) { panic(err) }
 
 // batches decodes record batches until one cannot be decoded: a fetch response may end in the middle of a batch.
 func batches(b []byte) iter.Seq[kmsg.RecordBatch] {
@@ -54,7 +63,7 @@ func (n *Names) appendRecords(
 	out []model.Record, topic string, batch kmsg.RecordBatch, base int64,
 ) []model.Record {
 	out = slices.Grow(out, max(0, min(int(batch.NumRecords), 1000))) // the count may be garbage
-	for rec := range recordsIn(batch) {
+	for rec := range recordsIn(batch, n.failed) {
 		r := n.describe(rawOf(topic, rec))
 		r.Producer = batch.ProducerID + 1
 		if base >= 0 {
@@ -72,7 +81,7 @@ func (n *Names) appendRecords(
 func Raws(topic string, b []byte) iter.Seq2[int64, Raw] {
 	return func(yield func(int64, Raw) bool) {
 		for batch := range batches(b) {
-			for rec := range recordsIn(batch) {
+			for rec := range recordsIn(batch, panicWith) {
 				if batch.Attributes&controlRecords == 0 && !yield(batch.FirstOffset+int64(rec.OffsetDelta), rawOf(topic, rec)) {
 					return
 				}
@@ -81,13 +90,16 @@ func Raws(topic string, b []byte) iter.Seq2[int64, Raw] {
 	}
 }
 
-// recordsIn yields the records of a batch, until one cannot be decoded.
-func recordsIn(batch kmsg.RecordBatch) iter.Seq[kmsg.Record] {
+// recordsIn yields the records of a batch, until one cannot be decoded. It calls failed if the batch is too large.
+func recordsIn(batch kmsg.RecordBatch, failed func(error)) iter.Seq[kmsg.Record] {
 	return func(yield func(kmsg.Record) bool) {
 		raw := batch.Records
 		if codec := batch.Attributes & codecMask; codec != 0 {
 			var err error
-			raw, err = decompressor.Decompress(raw, kgo.CompressionCodecType(codec))
+			raw, err = Decompressor.Decompress(raw, kgo.CompressionCodecType(codec))
+			if errors.Is(err, kgo.ErrMaxDecompress) {
+				failed(budget.End("compressed records are %w when they are unpacked", budget.Batch))
+			}
 			if err != nil {
 				return
 			}

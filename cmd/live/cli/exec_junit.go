@@ -19,6 +19,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 	"github.com/hopcheck/hopcheck/sim/support/release"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
@@ -67,6 +68,9 @@ func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Opt
 	run := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		err := harness.Call("live exec", func() error { return run(c, args) })
+		if err != nil && p.reported.line == nil && !p.delegated { // a full disk can cause any error
+			err = cmp.Or(budget.Full(t.Out, os.TempDir()), err)
+		}
 		if harness.In(err) != nil && !worker.Is() && !clock.Left() {
 			err = p.reportFailedExec(t, *o, err)
 		}

@@ -93,6 +93,9 @@ func consume(how string) error {
 		return err
 	}
 	defer client.Close()
+	if what, ok := strings.CutPrefix(how, "runs away "); ok {
+		return runAway(client, what)
+	}
 	if how == "careless" {
 		return careless(client)
 	}

@@ -30,6 +30,10 @@ func failedLine(kind string, err error, path string) reportLine {
 // the command. whole is the line that contains l.
 func (p *program) reportOwnFailure(title, log string, whole any, l reportLine) error {
 	r := report.Result{Title: title, Kind: report.Unknown, Verdict: notTested + ", because " + l.Failed + " has failed", Open: l.Why}
+	if l.Failed == harness.Budget {
+		l.Why = notTested + ": " + l.Why
+		r.Verdict = notTested + ", because a run is over a budget"
+	}
 	p.reported = reported{title, l.Why, whole}
 	sim.Summarize(title, r.Log())
 	unwritten := cmp.Or(secret.MakeFolder(filepath.Dir(l.Report)), schedule.WriteFile(l.Report, r.WriteHTML))

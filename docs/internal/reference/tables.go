@@ -192,6 +192,7 @@ func checks(s *source, p *page) {
 
 func limits(s *source, p *page) {
 	p.text("# Lists of limits\n\n[The guide](../explanations/limits.md) says what works where.")
+	budgets(p)
 	p.text("## What `live run` refuses\nIt refuses a Go test with writes by `Env.Call`, with an option that it does not take, or with one " +
 		"of these. `Hop.Date` is refused only if the results depend on it.")
 	hop, rows := s.in(hopDir), [][]string{{"The test has", "Advice or reason"}}

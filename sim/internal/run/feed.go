@@ -23,10 +23,14 @@ func (r *run) append(inputs []engine.Input) error {
 	}
 	l := newLife(engine.Feeder, 1, r.gate, func() {})
 	r.enroll(l)
-	client, err := kgo.NewClient(
+	var all []engine.Input
+	for _, i := range inputs {
+		all = append(all, engine.WithRelated(i)...)
+	}
+	client, err := kgo.NewClient(append(engine.ForLargeInputs(all),
 		kgo.SeedBrokers(r.brokers...), kgo.Dialer(l.tap.Dialer(r.dial)),
 		kgo.WithHooks(tap.Hook{Life: l.tap}), kgo.DisableClientMetrics(), kgo.ManualFlushing(), engine.ByLane(),
-	)
+	)...)
 	if err != nil {
 		return err
 	}
@@ -34,9 +38,5 @@ func (r *run) append(inputs []engine.Input) error {
 	r.mu.Lock()
 	r.feeder = client
 	r.mu.Unlock()
-	var all []engine.Input
-	for _, i := range inputs {
-		all = append(all, engine.WithRelated(i)...)
-	}
 	return engine.Feed(r.stopping, client, r.gate.start, all)
 }

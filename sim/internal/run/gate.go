@@ -31,6 +31,8 @@ type gate struct {
 	hist  *model.History
 	view  *model.View
 	lines *lines.Finder // may be nil
+	// measure gets each event, and ends a run that is over a budget.
+	measure func(*model.Event)
 
 	// wake has room for one value: something has arrived since the last collect.
 	wake chan struct{}
@@ -422,5 +424,6 @@ func (g *gate) record(l *tap.Life, e model.Event) *model.Event {
 	recorded := g.hist.Append(e)
 	g.view.Apply(recorded)
 	g.plan.See(recorded)
+	g.measure(recorded)
 	return recorded
 }

@@ -20,6 +20,7 @@ func (r *run) prints(owner uint64, text []byte) {
 	if l == nil {
 		return // of an earlier run
 	}
+	r.measureLog(l, len(text))
 	for line := range strings.Lines(string(text)) {
 		r.mu.Lock()
 		if l.muted {
@@ -30,8 +31,11 @@ func (r *run) prints(owner uint64, text []byte) {
 		l.printed++
 		printed := r.printed
 		r.mu.Unlock()
+		if printed > printedLines {
+			continue
+		}
 		line = engine.WithoutTokens(engine.OneLine(line)) // before a token is cut short
-		if line == "" || printed > printedLines {
+		if line == "" {
 			continue
 		}
 		if printed == printedLines {

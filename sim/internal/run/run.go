@@ -101,11 +101,13 @@ type run struct {
 	rejoin   offsets.Rejoin
 	followed int            // events that the tracker's Advance and rejoin have got
 	probed   int            // events that World.Probe has got
+	meter    *engine.Meter  // under mu
 	kills    map[string]int // crashes by boundary event, "after request OffsetCommit"
 
 	mu      sync.Mutex
 	lives   []*life
 	printed int       // lines
+	logged  int64     // bytes
 	spinner []uintptr // the stack of the first goroutine that spun while its process lived
 	fed     bool
 	feeder  *kgo.Client // nil: no input
@@ -192,6 +194,7 @@ func (r *run) start(t Traffic) {
 	for _, a := range t.Asks {
 		r.asks.Add(a)
 	}
+	r.meter.Expect(t.Inputs, len(t.Asks))
 	go r.feed(t.Inputs)
 	apart := 1300 * time.Microsecond
 	if t.Lookups { // a program may read them once, when it starts
@@ -213,7 +216,7 @@ func (r *run) start(t Traffic) {
 var eventsBefore int
 
 func newRun(w World) *run {
-	r := &run{world: w, kills: make(map[string]int), backAt: make(map[string]time.Time)}
+	r := &run{world: w, meter: engine.NewMeter(), kills: make(map[string]int), backAt: make(map[string]time.Time)}
 	r.tracker.Rest.Patience = w.Rest
 	r.watchNaming()
 	current.Store(r)
@@ -241,13 +244,14 @@ func (r *run) startServers(s schedule.Schedule) error {
 	}
 	names := tap.NewNames(w.Identify)
 	names.ClassifyWith(w.Classify)
+	names.FailWith(r.failed)
 	err := r.serve(names, s.Seed, r.network.DialContext, kfake.Ports(ports...), kfake.ListenFn(r.listen))
 	if err != nil {
 		return err
 	}
 	r.gate = &gate{
 		seed: s.Seed, start: time.Now(), names: names, plan: schedule.NewPlan(s.Faults),
-		hist: new(model.History), view: model.NewView(), lines: w.Lines,
+		hist: new(model.History), view: model.NewView(), lines: w.Lines, measure: r.measure,
 		wake: make(chan struct{}, 1), passIdle: r.passWhileResting, coordinator: r.coordinator,
 	}
 	r.gate.turn.Lock()

@@ -67,7 +67,7 @@ func (p *Paces) At(pace Pace) scenario.World {
 		w.Topics = slices.Clone(w.Topics)
 		w.Processes[0].Replicas = 1
 		for i := range w.Topics {
-			w.Topics[i].Configs = nil // nothing is removed before it is read
+			w.Topics[i].Configs = onlySizeLimit(w.Topics[i].Configs) // nothing is removed before it is read
 		}
 	}
 	if p.WaitsForRelay && len(w.Services) > 0 { // a database may hold work for a relay
@@ -148,4 +148,13 @@ func BaselineInput(all []scenario.Input, oncePerEvent bool) (kept []scenario.Inp
 		}
 	}
 	return kept
+}
+
+// onlySizeLimit returns the settings of a topic that say which records it takes.
+func onlySizeLimit(configs map[string]string) map[string]string {
+	const name = "max.message.bytes"
+	if configs[name] == "" {
+		return nil
+	}
+	return map[string]string{name: configs[name]}
 }

@@ -92,7 +92,7 @@ func (s *Server) ready() bool {
 // Failure returns an error if the server has ended or is about to, as it does after the crash of any of its processes.
 func (s *Server) Failure() error {
 	if s.ready() {
-		return nil
+		return s.folder.Failure()
 	}
 	return s.folder.Failed("the server has ended")
 }

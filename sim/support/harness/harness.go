@@ -21,6 +21,9 @@ type Error struct {
 // AnyCode is the Part of a failure for which only the stack says more.
 const AnyCode = "code of the test or of Hopcheck"
 
+// Budget is the Part if a run is over a budget, or the disk is full. Nothing has failed then, and the run is not repeated.
+const Budget = "a budget"
+
 // Failed returns the error for a part of the test, or nil if err is nil. If err names a failed part already, that one stays.
 func Failed(part string, err error) error {
 	if err == nil || In(err) != nil {
@@ -31,6 +34,9 @@ func Failed(part string, err error) error {
 
 // Error implements error.
 func (e *Error) Error() string {
+	if e.Part == Budget {
+		return e.Err.Error()
+	}
 	return fmt.Sprintf("the test itself has failed: %s: %v", e.Part, e.Err)
 }
 

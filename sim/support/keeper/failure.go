@@ -4,24 +4,29 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"strings"
 	"time"
 
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 )
 
 // Failed returns the [harness.Error] for what has happened to the server, with the end of its log.
 func (f *Folder) Failed(what string) error {
+	if err := budget.Full(filepath.Dir(f.Path)); err != nil {
+		return err
+	}
 	if log := f.Printed(); log != "" {
 		what += ". Its log ends:\n  " + strings.ReplaceAll(log, "\n", "\n  ")
 	}
 	return harness.Failed(f.title, errors.New(what))
 }
 
-// Failure returns a [harness.Error] if the command has ended unasked, and nil otherwise.
+// Failure returns a [harness.Error] if the command has ended unasked or its disk is full, and nil otherwise.
 func (f *Folder) Failure() error {
 	if !f.Gone() || f.mayEnd.Load() {
-		return nil
+		return budget.Full(f.Path)
 	}
 	return f.Failed("the server has ended")
 }

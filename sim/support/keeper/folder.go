@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
@@ -86,7 +87,8 @@ func parents() []string { return []string{memory, os.TempDir(), "/tmp"} }
 
 func suitable(parent string) bool {
 	inMemory := parent == memory || filepath.Dir(parent) == memory
-	return filepath.IsAbs(parent) && len(parent) <= longestParent && Reachable(parent) && (!inMemory || room(parent) >= memoryRoom)
+	free, _ := budget.Free(parent)
+	return filepath.IsAbs(parent) && len(parent) <= longestParent && Reachable(parent) && (!inMemory || free >= memoryRoom)
 }
 
 func (f *Folder) create(prefix string) (err error) {

@@ -12,6 +12,5 @@ var ErrSystem = errors.New("tests with it need Linux or macOS. On Windows, use W
 
 func (Owner) detached() *syscall.SysProcAttr { return nil }
 func Lock(string) (*os.File, error)          { return nil, ErrSystem }
-func room(string) uint64                     { return 0 }
 
 func killGroup(*os.Process) {}

@@ -39,14 +39,5 @@ func Lock(dir string) (*os.File, error) {
 	return f, nil
 }
 
-// room returns the free bytes of a folder's file system, or 0.
-func room(dir string) uint64 {
-	var s syscall.Statfs_t
-	if syscall.Statfs(dir, &s) != nil {
-		return 0
-	}
-	return s.Bavail * uint64(s.Bsize)
-}
-
 // killGroup kills a process that was started detached, and those in its group. They may have ended.
 func killGroup(leader *os.Process) { _ = syscall.Kill(-leader.Pid, syscall.SIGKILL) }

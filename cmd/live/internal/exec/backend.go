@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
@@ -181,6 +182,9 @@ func (b *realProcessBackend) confirmLastRound(ctx context.Context, result *runRe
 				return final, err
 			}
 		}
+	}
+	if budget.Ended(err) {
+		return result, err
 	}
 	if failure := harness.In(err); failure != nil {
 		b.dispatcher.env.console.log(campaign.UnjudgedLine(result.spec.Schedule, failure) + "\nIt is played again")

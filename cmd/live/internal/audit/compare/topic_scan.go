@@ -13,6 +13,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/support/budget"
+	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 const (
@@ -128,12 +130,14 @@ func (r *reader) each(
 	if r.fetch.Committed = committed; committed {
 		o.IsolationLevel = kgo.ReadCommitted()
 	}
-	decompressor := kgo.DefaultDecompressor()
 	err := r.fetch.Each(ctx, from, func(got *kmsg.FetchResponseTopicPartition, at int64) (_ int64, _ bool, err error) {
 		if o.Offset = at; at > from {
 			r.items = append(r.items, Item{Kind: Vanished, Entry: Entry{Partition: o.Partition, Offset: at}})
 		}
-		read, next := kgo.ProcessFetchPartition(o, got, decompressor, nil)
+		read, next := kgo.ProcessFetchPartition(o, got, tap.Decompressor, nil)
+		if errors.Is(read.Err, kgo.ErrMaxDecompress) {
+			read.Err = fmt.Errorf("the records at offset %d are %w when they are unpacked", next, budget.Batch)
+		}
 		if read.Err != nil || next == from {
 			return next, false, read.Err
 		}

@@ -112,6 +112,7 @@ func (o *Outcome) Warn(warnings ...string) {
 
 // Test runs a campaign.
 func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
+	overBudget := endAtBudget(&s)
 	open := follow(ctx, &s)
 	r := newRunner(ctx, s, o)
 	defer r.pool.close()
@@ -121,7 +122,8 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 		Repeats: r.repeats, Doubts: r.allDoubts, Disk: s.Disk, Omissions: s.Omissions, With: s.With,
 	})
 	if err == nil && report.Failure == nil {
-		err = open.endedBy
+		r.pool.close()
+		err = cmp.Or(open.endedBy, overBudget())
 	}
 	if err != nil {
 		if harness.In(err) != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 )
@@ -79,6 +80,9 @@ func (u *unsettled) playAll(r *runner) func([]schedule.Schedule) ([]*sim.Result,
 		}
 		if failure := harness.In(err); failure != nil && len(r.broken) > 0 {
 			u.endedBy = err
+			if budget.Ended(err) {
+				return nil, &sim.Interruption{By: failure.Part}
+			}
 			return nil, &sim.Interruption{By: "a failure of " + failure.Part}
 		}
 		for i, res := range results {

@@ -78,6 +78,9 @@ func (r *Run) Play(ctx context.Context, ended func() error) error {
 	if err != nil && ctx.Err() != nil {
 		return ErrInterrupted
 	}
+	if tooLarge, is := errors.AsType[*engine.TooLargeError](err); is {
+		return exit.Wrong("%w", tooLarge)
+	}
 	if r.Failure != nil {
 		err = keeper.Blame(err, r.Failure)
 	}

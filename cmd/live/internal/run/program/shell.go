@@ -20,6 +20,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 	"github.com/hopcheck/hopcheck/sim/support/script"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 	"github.com/hopcheck/hopcheck/sim/tap"
@@ -181,7 +182,12 @@ func (s *Shell) run(ctx context.Context, stdin *os.File) (printed, complaint []b
 	const childrenIn = 10 * time.Second // they may hold its output open
 	until := time.Now().Add(childrenIn)
 	printed, outErr = out.end(until)
-	complaint, _ = said.end(until)
+	complaint, saidErr = said.end(until)
+	for _, unread := range []error{outErr, saidErr} {
+		if budget.Ended(unread) {
+			err = unread
+		}
+	}
 	s.addToLog(complaint)
 	err = cmp.Or(s.failed.Err(), err, outErr)
 	status, exited := sandbox.Status(err)
@@ -227,9 +233,18 @@ func newOutput() (o *output, err error) {
 	o = new(output)
 	if o.ours, o.theirs, err = os.Pipe(); err == nil {
 		o.theirs.Fd() // makes it blocking, as programs expect
-		o.reading.Go(func() { o.read, o.err = io.ReadAll(o.ours) })
+		o.reading.Go(o.readAll)
 	}
 	return o, err
+}
+
+// readAll closes the pipe if the output is over the budget, so that the command ends.
+func (o *output) readAll() {
+	o.read, o.err = io.ReadAll(io.LimitReader(o.ours, budget.Unpacked.Size+1))
+	if int64(len(o.read)) > budget.Unpacked.Size {
+		o.read, o.err = nil, budget.End("the output of a command is %w. Does it print in a loop?", budget.Unpacked)
+		_ = o.ours.Close()
+	}
 }
 
 // end returns all that was written. It also works if the pipe could not be made.

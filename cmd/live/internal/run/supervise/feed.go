@@ -2,6 +2,7 @@ package supervise
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -20,12 +21,16 @@ import (
 
 // startFeeder starts the life of the feeder for a round. The channel is closed when the lookups are written.
 func (r *run) startFeeder(all *sync.WaitGroup, round int) <-chan struct{} {
+	r.usage.expect(r.prefixed(r.Traffic.Inputs), len(r.Traffic.Asks))
 	stocked := make(chan struct{})
 	all.Go(func() {
 		ready := sync.OnceFunc(func() { close(stocked) })
 		defer ready()
 		err := r.feed(round, ready)
-		if r.stopping.Err() == nil {
+		if tooLarge, is := errors.AsType[*engine.TooLargeError](err); is {
+			tooLarge.Topic = r.names().Plain(tooLarge.Topic)
+			r.fail(tooLarge)
+		} else if r.stopping.Err() == nil {
 			r.fail(harness.Failed("the producer of the input", err))
 		}
 		r.mu.Lock()
@@ -65,6 +70,7 @@ func (r *run) feed(round int, ready func()) error {
 		kgo.WithHooks(tap.Hook{Life: life}), kgo.ManualFlushing(), engine.ByLane(),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), // not every program has every codec
 	}
+	options = append(options, engine.ForLargeInputs(r.prefixed(slices.Concat(r.Traffic.Lookups, r.Traffic.Inputs)))...)
 	if r.Program == nil {
 		options = append(options, kgo.MetadataMaxAge(findPartitions))
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/printed"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 )
 
@@ -22,8 +23,15 @@ func (r *run) proxyFailure(l *life, ended error) error {
 	if l.killed.Load() != nil || stoppedInStart || mayBeProgram {
 		return nil
 	}
-	return harness.Failed("the proxy of "+l.replica, fmt.Errorf("it has ended: %v%s", ended, lastWords(r.Folder.Log(l.replica, l.number))))
+	words := lastWords(r.Folder.Log(l.replica, l.number))
+	if found := overBudget.FindStringSubmatch(words); found != nil {
+		return budget.End("in %s, %s", l.replica, found[1])
+	}
+	return harness.Failed("the proxy of "+l.replica, fmt.Errorf("it has ended: %v%s", ended, words))
 }
+
+// overBudget fits the last words of a life that has ended with the result of [budget.End].
+var overBudget = regexp.MustCompile(`^\s*(?:panic|live: ` + harness.Budget + `): (.*` + budget.ErrOver.Error() + ` for [^(]*\([^)]*\))`)
 
 // ownLine fits the line with which a life begins to say why it ends.
 var ownLine = regexp.MustCompile(`^(live: |panic: |fatal error: )`)

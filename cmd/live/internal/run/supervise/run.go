@@ -143,6 +143,7 @@ type run struct {
 	reader   *serverdata.Reader
 	own      *proc.File // the events of the supervisor itself
 	look     *look
+	usage    *usage
 	rushing  rush      // zero while timers are exact
 	playing  time.Time // since when
 	checked  time.Time // Failure, the last time
@@ -178,7 +179,10 @@ type run struct {
 // returns, all processes have ended. Topics, groups and objects are still there for the audit.
 func Run(ctx context.Context, o Options) (err error) {
 	o.Began, o.Written = proc.Now(), cmp.Or(o.Written, EventsIn(o.Folder))
-	r := &run{Options: o, ctx: ctx}
+	ctx, end := context.WithCancelCause(ctx)
+	defer end(nil)
+	r := &run{Options: o, ctx: ctx, usage: newUsage(o)}
+	defer func() { err = cmp.Or(r.usage.check(), err) }() // a full disk can cause any other error
 	r.stopping, r.stop = context.WithCancel(context.Background())
 	r.grown, r.grew = context.WithCancel(r.stopping)
 	defer r.grew()
@@ -204,6 +208,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		}
 	}
 	r.tell("running")
+	r.watchUsage(end)
 	if err := cmp.Or(r.play(ctx), r.failure()); err != nil {
 		return err
 	}

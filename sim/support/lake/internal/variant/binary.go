@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 )
 
 var errDamaged = errors.New("a variant is cut off, or points outside itself")
@@ -72,9 +73,6 @@ func dictionary(metadata []byte) (names []string, err error) {
 	return names, in.err
 }
 
-// deepest is the limit of Spark's parser for JSON, from which most variants come.
-const deepest = 1000
-
 // reader reads one encoded value, with all that is inside it.
 type reader struct {
 	names []string
@@ -94,8 +92,8 @@ const (
 )
 
 func (r *reader) value(data []byte, depth int) (value any, err error) {
-	if depth > deepest {
-		return nil, fmt.Errorf("a variant has more than %d levels: %w", deepest, decode.ErrLimit)
+	if int64(depth) > budget.Nesting.Size {
+		return nil, fmt.Errorf("a variant is %w", budget.Nesting)
 	}
 	in := input{data: data}
 	first := in.take(1)[0]
