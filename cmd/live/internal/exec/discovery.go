@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/protect"
@@ -70,7 +71,7 @@ func discoverProgram(ctx context.Context, env *testEnv, known discoveredProgram)
 // discoverInputAndSinks plays the runs that [sim.Hop.FindPaced] asks for.
 func (d *programBehaviorDiscoverer) discoverInputAndSinks(ctx context.Context) error {
 	config := d.env.config
-	if err := secret.MakeFolder(config.Out); err != nil {
+	if err := cmp.Or(secret.MakeFolder(config.Out), budget.Full(config.Out)); err != nil {
 		return exit.Failed(err)
 	}
 	d.discovered.RecordsPerRun = config.Hop.Records

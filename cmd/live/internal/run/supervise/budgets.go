@@ -1,10 +1,8 @@
 package supervise
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"io"
 	"math"
 	"os"
 	"path/filepath"
@@ -16,7 +14,6 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/support/budget"
-	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
 // measureEvery is real time, because a clock that jumps says nothing about how fast a disk fills.
@@ -104,20 +101,4 @@ func (r *run) watchUsage(end context.CancelCauseFunc) {
 		}
 		r.watchUsage(end)
 	})
-}
-
-// shortenLog keeps only the first lines of an ended life if the test is ending, because it takes long to filter a large log.
-func (r *run) shortenLog(path string) {
-	const kept = 1 << 20 // bytes
-	if cause := context.Cause(r.ctx); !budget.Ended(cause) && halt.In(cause) == nil {
-		return
-	}
-	log, err := os.Open(path)
-	if err != nil {
-		return
-	}
-	defer log.Close()
-	if head, _ := io.ReadAll(io.LimitReader(log, kept)); len(head) == kept {
-		_ = os.Truncate(path, int64(bytes.LastIndexByte(head, '\n')+1)) // if that fails, the test only ends later
-	}
 }
