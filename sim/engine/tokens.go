@@ -23,13 +23,16 @@ func HideTokens(e *model.Event) {
 func WithoutTokens(text string) string { return secret.URLs(text) }
 
 // KeepNames tells package secret that the operations, topics, groups and tables of some events stay readable, even if a
-// variable or a sample has their name.
+// variable or a sample has their name. It also tells it of the tokens in their requests.
 func KeepNames(events []model.Event) {
 	names := make(map[string]bool)
 	for i := range events {
 		e := &events[i]
 		if kind, name, _ := strings.Cut(e.Sink, " "); kind == "table" || kind == "collection" {
 			names[name] = true
+		}
+		if e.Op == model.HTTP {
+			secret.LearnSent(e.Key + e.Place)
 		}
 		names[e.Group], names[e.Op] = true, true
 		for _, p := range e.Parts {

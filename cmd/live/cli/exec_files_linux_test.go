@@ -68,3 +68,26 @@ func TestExecFilesOfUser(t *testing.T) {
 		})
 	}
 }
+
+// TestExecStateWithoutLayer follows the advice for a program that keeps its state in a folder outside of all layers.
+func TestExecStateWithoutLayer(t *testing.T) {
+	t.Parallel()
+	dir := folderFor(t, sandbox.OwnNetwork)
+	state, err := os.MkdirTemp("/var/tmp", "hopcheck-")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer os.RemoveAll(state)
+	writeOptions(t, filepath.Join(state, "0"), "")
+	writeOptions(t, filepath.Join(state, "1"), "")
+	before := filesOfUser(t, state)
+	for flag, want := range map[string]int{"--records=6": exit.NotRun, "--state=" + state: 0} {
+		cmd, said := execIn(t, dir, append([]string{"--kills=1", flag, "--"}, consumerThat(t, "keeps restores "+state)...)...)
+		if _ = cmd.Run(); cmd.ProcessState.ExitCode() != want || strings.Contains(said.String(), "add --state "+state) != (want != 0) {
+			t.Errorf("%s: %v:\n%s", flag, cmd.ProcessState, said)
+		}
+	}
+	if diff := cmp.Diff(before, filesOfUser(t, state)); diff != "" {
+		t.Errorf("the user's files have changed:\n%s", diff)
+	}
+}

@@ -84,7 +84,7 @@ func TestExploreFails(t *testing.T) {
 			t.Errorf("lacks %q:\n%s", want, out)
 		}
 	}
-	files, _ := filepath.Glob(filepath.Join(dir, "*"))
+	files, _ := filepath.Glob(filepath.Join(dir, "landing-*"))
 	if status != exit.Broken || len(files) != 3 {
 		t.Errorf("status %d, saved %v: %s", status, files, stderr)
 	}

@@ -71,7 +71,7 @@ func TestFailure(t *testing.T) {
 	if status != exit.Broken || stderr != "" {
 		t.Fatalf("status %d: %s%s", status, out, stderr)
 	}
-	files, _ := filepath.Glob(filepath.Join(dir, "*"))
+	files, _ := filepath.Glob(filepath.Join(dir, "player-*"))
 	if len(files) != 3 {
 		t.Fatalf("saved %v, want a schedule, a history and a page", files)
 	}

@@ -21,7 +21,7 @@ func Hide(text string) string { return hide(text, stars) }
 // hide is Hide. If mark is "", credentials get digests too, so that different texts stay different.
 func hide(text, mark string) string {
 	k := known.Load()
-	return URLs(replace(text, append(k.find(text, k.credentials, k.others), formsIn(text)...), mark))
+	return URLs(replace(text, slices.Concat(k.find(text, k.credentials, k.others), formsIn(text), sentTokensIn(text)), mark))
 }
 
 // Known hides only the credentials that this process knows. It is for an event, which is yet to be judged.

@@ -130,6 +130,23 @@ func TestSamples(t *testing.T) {
 	}
 }
 
+func TestPartsOfSamples(t *testing.T) {
+	forgetAll(t)
+	LearnSamples([]byte(`{"patient": "Walburga Oberschmidt", "born": "1961-03-27"}`))
+	wantHidden(t, "Dear <Walburga>, born <27.03.1961> or <03/27/1961>", "<March 27, 1961> is <19610327>, and not 28.03.1961")
+}
+
+// TestTokenOfARequest has a token that only the program and its proxy have seen.
+func TestTokenOfARequest(t *testing.T) {
+	forgetAll(t)
+	LearnSent(Place("api.test/bot7312458890:AAHqz7Kp2vXw9RmT4bNcY8dLfG3sJe6UoWi/sendMessage"))
+	const other = " by build AAHqz7Kp2vXw9RmT4bNcY8dLfG3sJe6Uabc"
+	got := Hide("POST /bot7312458890:AAHqz7Kp2vXw9RmT4bNcY8dLfG3sJe6UoWi/sendMessage" + other)
+	if want := "POST /bot7312458890:#eb227a115603/sendMessage" + other; got != want {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestDocumentsStayValid(t *testing.T) {
 	forgetAll(t)
 	LearnSamples([]byte(`["Ada <Vexley>", 738291]`))

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 )
 
 var (
@@ -24,8 +25,10 @@ var (
 	stateField = regexp.MustCompile(`(?i)(status|state|type|kind|event|action|operation|level|"field)"$`)
 	stateValue = regexp.MustCompile(`^[A-Za-z]{1,24}([-_. /][A-Za-z]{1,12}){0,3}$`)
 	fieldName  = regexp.MustCompile(`^[$@]?[A-Za-z_][A-Za-z_. -]*\d{0,2}$`)
-	// partValue matches a part that a program may take from a longer value: an address, a number, or a last name.
-	partValue = regexp.MustCompile(`[\w.+-]+@[\w.-]+|\b[A-Za-z]*\d[A-Za-z\d]{7,}|^\p{Lu}\p{Ll}+ (?:\p{Lu}\S* )?(\p{Lu}\p{Ll}+)$`)
+	// partValue matches a part that a program may take from a longer value: an address, a number, or a first or last name.
+	partValue = regexp.MustCompile(`[\w.+-]+@[\w.-]+|\b[A-Za-z]*\d[A-Za-z\d]{7,}|^(\p{Lu}\p{Ll}+),? (?:\p{Lu}\S* )?(\p{Lu}\p{Ll}+)$`)
+	// dateLayouts are the usual ways to write a day. The filter takes any sign for a dot.
+	dateLayouts = []string{"02.01.2006", "01.02.2006", "2.1.2006", "1.2.2006", "20060102", "2 January 2006", "January 2 2006", "2 Jan 2006", "Jan 2 2006"}
 )
 
 // samplesRead has the digest of each sample that was read. A test loads its samples several times.
@@ -118,8 +121,9 @@ func withValue(all []string, value string) []string {
 		}
 		forms := withLines(strings.TrimSpace(text))
 		for _, m := range partValue.FindAllStringSubmatch(text, -1) {
-			forms = append(forms, m[0], m[1])
+			forms = append(forms, m...)
 		}
+		forms = append(forms, otherDates(text)...)
 		for _, form := range slices.Compact(forms) {
 			if plainValue.MatchString(form) {
 				continue
@@ -128,6 +132,18 @@ func withValue(all []string, value string) []string {
 				all = append(all, strings.ToLower(form), strings.ToUpper(form))
 			}
 		}
+	}
+	return all
+}
+
+// otherDates returns a day, such as a date of birth, in each of dateLayouts. For any other text, it returns nil.
+func otherDates(text string) (all []string) {
+	day, err := time.Parse(time.DateOnly, text)
+	if err != nil {
+		return nil
+	}
+	for _, layout := range dateLayouts {
+		all = append(all, day.Format(layout))
 	}
 	return all
 }

@@ -10,6 +10,7 @@ func forget() {
 	known.Store(new(knowledge))
 	clear(learned)
 	samplesRead.Clear()
+	sent.Clear()
 }
 
 func forgetAll(t testing.TB) { t.Cleanup(forget) }

@@ -5,6 +5,8 @@ import (
 	"encoding/hex"
 	"regexp"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"unicode"
 )
 
@@ -90,6 +92,43 @@ func tokensIn(text string) (all []string) {
 		for _, word := range shortWord.FindAllString(url[2], -1) {
 			if token := tokenAtEnd(word); token != "" && !common.MatchString(token) {
 				all = append(all, token)
+			}
+		}
+	}
+	return all
+}
+
+// sent has the digests of the tokens in the paths of the program's requests. hasSent says that there is one.
+var (
+	sent    sync.Map
+	hasSent atomic.Bool
+)
+
+var tokenDigest = regexp.MustCompile(`#[0-9a-f]{12}`)
+
+// LearnSent takes a result of [Tokens] or [Place]. [Hide] then finds its tokens anywhere, although this process has never
+// seen them: a program may read one from a file, and log the path without its host.
+func LearnSent(url string) {
+	if !strings.Contains(url, "#") {
+		return
+	}
+	for _, digest := range tokenDigest.FindAllString(url, -1) {
+		sent.Store(digest, true)
+		hasSent.Store(true)
+	}
+}
+
+func sentTokensIn(text string) (all []span) {
+	if !hasSent.Load() {
+		return nil
+	}
+	const shortest = 16 // as in longWord
+	for from, to := range wordsOf(text, "_+%-") {
+		if word := text[from:to]; len(word) >= shortest && !noToken.MatchString(word) {
+			for _, part := range []string{word, tokenAtEnd(word)} {
+				if _, isSent := sent.Load(digest(part)); isSent {
+					all = append(all, span{to - len(part), to, token})
+				}
 			}
 		}
 	}

@@ -93,10 +93,10 @@ func layeredDirs(config *Config, allowed []string) []string {
 
 // forRun gives the network of a run its layers. sockets are those of its servers.
 func (f *testFiles) forRun(id string, network sandbox.Network, sockets []string) (disk.Files, error) {
-	files := disk.Files{Journal: disk.Journal{File: f.Journal, Run: id}, Own: f.Own, Allowed: f.Allowed}
+	files := disk.Files{Journal: disk.Journal{File: f.Journal, Run: id}, Own: slices.Concat(f.Own, f.Volumes), Allowed: f.Allowed}
 	sockets = slices.DeleteFunc(slices.Clone(sockets), func(path string) bool { return path == "" })
 	var err error
-	files.Layered, err = f.Layers.Cover(network, slices.Concat(files.Own, f.Allowed, realPaths(sockets)))
+	files.Layered, err = f.Layers.Cover(network, slices.Concat(f.Own, f.Allowed, realPaths(sockets)))
 	return files, harness.Failed("the layer over your files", err)
 }
 

@@ -28,7 +28,7 @@ func isOfTool(path string) bool { return ofTool.MatchString(path) }
 // results of [place.Real].
 type Files struct {
 	Journal
-	// Own are the folders of the test. Allowed are the files and folders of --allow, and Layered the folders over
+	// Own are the folders of the test and of --state. Allowed are the files and folders of --allow, and Layered the folders over
 	// which the run has a layer. The first list that has a path decides.
 	Own     []string `json:"own,omitempty"`
 	Allowed []string `json:"allowed,omitempty"`

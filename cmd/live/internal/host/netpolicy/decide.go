@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/sim/serve"
@@ -16,7 +17,9 @@ func (r *Run) Decide(c Connection) Decision {
 		return Decision{Do: Refuse}
 	}
 	q := r.question(c)
-	const dns = 53
+	if c.Datagram {
+		return Decision{Do: q.forDatagrams()}
+	}
 	if c.To.unix() {
 		if do, decided := q.atUnixSocket(); decided {
 			return Decision{Do: do}
@@ -44,6 +47,18 @@ func (r *Run) Decide(c Connection) Decision {
 	}
 	d.MayDial = d.Do == Pass && (q.allowed() || q.awaitsGreeting())
 	return d
+}
+
+const dns = 53
+
+// forDatagrams drops them without ending the test: they are metrics and logs, and a program cannot rely on their arrival.
+func (q question) forDatagrams() Action {
+	_, noFile := os.Stat(q.To.Host)
+	getsTrueError := strings.HasPrefix(q.To.Host, "/") && noFile != nil
+	if q.To.Port == dns || getsTrueError || q.allowed() || q.To.unix() && q.Listens(q.To) {
+		return Leave
+	}
+	return Refuse
 }
 
 func (q question) own() bool { return q.ownsPort(q.real.Port) || q.Listens(q.real) }

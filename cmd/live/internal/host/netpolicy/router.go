@@ -92,7 +92,7 @@ func (r *route) ask(stage Stage) Action {
 
 // Admit is a [sandbox.Admit].
 func (r *Router) Admit(to sandbox.Destination) sandbox.Answer {
-	c := &route{Router: r, Connection: Connection{To: At(to.IP), Command: r.Command, Who: r.Who}}
+	c := &route{Router: r, Connection: Connection{To: At(to.IP), Command: r.Command, Who: r.Who, Datagram: to.Datagram}}
 	if to.Path != "" {
 		c.To, c.Vacant, c.user = Address{Host: to.Path}, sockets.Vacant(to.Path, to.User), to.User
 	}

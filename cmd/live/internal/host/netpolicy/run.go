@@ -66,13 +66,14 @@ func (r remote) Decide(c Connection, d *Decision) error {
 
 // Connection is what is known of a connection so far.
 type Connection struct {
-	To      Address // an IP address or a path
-	Unread  string  // why To could not be read
-	Command bool    // it is from --sink or --reset
-	Who     string  // what lines call it, "" for the program
-	Vacant  bool    // To is a Unix socket at which nothing listens
-	Checked bool    // the same process has connected there before, and was not served
-	Stage   Stage
+	To       Address // an IP address or a path
+	Unread   string  // why To could not be read
+	Command  bool    // it is from --sink or --reset
+	Who      string  // what lines call it, "" for the program
+	Vacant   bool    // To is a Unix socket at which nothing listens
+	Datagram bool    // the program wants to send datagrams, so it has only the stage Dialed
+	Checked  bool    // the same process has connected there before, and was not served
+	Stage    Stage
 
 	// From its first bytes.
 	Protocol string

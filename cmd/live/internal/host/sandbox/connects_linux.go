@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -29,10 +30,10 @@ type notification struct {
 }
 
 type reply struct {
-	id    uint64
-	_     int64 // the result, always 0
-	errno int32 // negative
-	flags uint32
+	id     uint64
+	result int64
+	errno  int32 // negative
+	flags  uint32
 }
 
 // connects answers the calls that one filter reports.
@@ -56,17 +57,26 @@ func answer(notifications *os.File, in Network, admit Admit, mayChange func(Chan
 			continue // a signal has interrupted the call
 		}
 		go func() {
-			r := reply{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}
-			if n.call != unix.SYS_CONNECT {
-				if c.mayChange != nil && !c.allowsChanges(n) {
-					r = reply{id: n.id, errno: -int32(unix.EACCES)}
-				}
-			} else if errno, decided := c.decide(n); decided {
-				r = reply{id: n.id, errno: -int32(errno)}
-			}
+			r := c.replyTo(n)
 			_ = c.ioctl(unix.SECCOMP_IOCTL_NOTIF_SEND, unsafe.Pointer(&r)) // the program may have been killed
 		}()
 	}
+}
+
+func (c *connects) replyTo(n notification) reply {
+	switch {
+	case n.call == unix.SYS_CONNECT:
+		if errno, decided := c.decide(n); decided {
+			return reply{id: n.id, errno: -int32(errno)}
+		}
+	case slices.Contains(sends, n.call):
+		if result, drops := c.dropsSend(n); drops {
+			return reply{id: n.id, result: result}
+		}
+	case c.mayChange != nil && !c.allowsChanges(n):
+		return reply{id: n.id, errno: -int32(unix.EACCES)}
+	}
+	return reply{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}
 }
 
 // await waits for a notification, and reports whether there is one.
@@ -106,7 +116,7 @@ func (c *connects) waits(n notification) bool {
 // decide returns the result of a call, or false if the system is to carry it out.
 func (c *connects) decide(n notification) (_ unix.Errno, decided bool) {
 	s := theirs{thread: int(n.thread), fd: int(int32(n.args[0]))}
-	to, err := s.destination(n)
+	to, err := s.destination(n.args[1], n.args[2])
 	switch {
 	case !c.waits(n):
 		return unix.EINTR, true
@@ -117,7 +127,12 @@ func (c *connects) decide(n notification) (_ unix.Errno, decided bool) {
 	case err != nil:
 		c.admit(Destination{Err: err})
 		return unix.EPERM, true
-	case to.Path == "" && !to.IP.IsValid():
+	case c.dropsDatagram(to):
+		if err := c.connectToNothing(n, s, to); err != nil {
+			return errnoOf(err), true
+		}
+		return 0, true
+	case to.Datagram || to.Path == "" && !to.IP.IsValid():
 		return 0, false
 	}
 	if _, again := c.ours.Load(s.inode()); again { // some clients ask in this way whether they are connected yet
@@ -144,9 +159,9 @@ func (c *connects) decide(n notification) (_ unix.Errno, decided bool) {
 	return result, true
 }
 
-// destination reads the address of a call. It is empty unless the socket is a stream to an IP address or a path.
-// Resolvers connect UDP sockets only to sort addresses.
-func (s *theirs) destination(n notification) (to Destination, err error) {
+// destination reads an address of some size in the memory of the program. It is empty unless the socket is one of TCP, of UDP, or
+// a Unix socket for streams or datagrams.
+func (s *theirs) destination(address, addressSize uint64) (to Destination, err error) {
 	name := make([]byte, 64)
 	size, err := unix.Getxattr(s.path(), "system.sockprotoname", name)
 	if errors.Is(err, unix.ENODATA) || errors.Is(err, unix.EOPNOTSUPP) {
@@ -155,14 +170,16 @@ func (s *theirs) destination(n notification) (to Destination, err error) {
 	if err != nil {
 		return to, fmt.Errorf("reading the type of a socket: %w", err)
 	}
-	// Before Linux 5.15, each Unix socket is "UNIX".
-	if kind := strings.TrimRight(string(name[:size]), "\x00"); !strings.Contains(kind, "TCP") && kind != "UNIX-STREAM" &&
-		(kind != "UNIX" || !sockets.Stream(s.thread, strings.Trim(s.inode(), "socket:[]"))) {
+	kind := strings.TrimRight(string(name[:size]), "\x00")
+	if kind == "UNIX" { // before Linux 5.15, that is each Unix socket
+		kind = sockets.UnixKind(s.thread, strings.Trim(s.inode(), "socket:[]"))
+	}
+	if to.Datagram = strings.HasPrefix(kind, "UDP") || kind == sockets.UnixDatagram; !to.Datagram && !strings.Contains(kind, "TCP") && kind != sockets.UnixStream {
 		return to, nil
 	}
 	raw := make([]byte, unix.SizeofSockaddrUnix+1) // the largest, and a 0 at its end
-	size = min(len(raw)-1, int(uint32(n.args[2])))
-	if err := reading.copy(s.thread, n.args[1], raw[:size]); err != nil {
+	size = min(len(raw)-1, int(uint32(addressSize)))
+	if err := reading.copy(s.thread, address, raw[:size]); err != nil {
 		return to, fmt.Errorf("reading the address of a connection: %w", err)
 	}
 	port := binary.BigEndian.Uint16(raw[2:])

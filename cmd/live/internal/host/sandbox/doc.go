@@ -17,7 +17,7 @@
 // # Reading order
 //
 // level.go, process.go, network.go and layers.go have the API. filter_linux.go installs the filter, connects_linux.go answers its
-// notifications, and socket_linux.go or detour_linux.go connects the socket of another process. changes_linux.go reads which
-// files a call would change. keeper_linux.go starts the keeper, inside_linux.go is its program, orphans_linux.go ends what it has
+// notifications, and socket_linux.go or detour_linux.go connects the socket of another process. datagrams_linux.go drops datagrams.
+// changes_linux.go reads which files a call would change. keeper_linux.go starts the keeper, inside_linux.go is its program, orphans_linux.go ends what it has
 // started, mount_linux.go gives a program its own folders, layers_linux.go hides what all of them write, and names.go resolves names.
 package sandbox

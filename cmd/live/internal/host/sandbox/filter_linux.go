@@ -68,8 +68,8 @@ func install() (*os.File, error) {
 	return os.NewFile(fd, "notifications"), err
 }
 
-// filter returns a BPF program that reports each connect, and each call that may change a file. Other ways to do these fail as on a
-// system without them, so programs do without: io_uring, openat2, and sending with TCP Fast Open.
+// filter returns a BPF program that reports each connect, and each call that may send a datagram or change a file. Other ways to do these
+// fail as on a system without them, so programs do without: io_uring, openat2, and sending with TCP Fast Open.
 func filter(arch uint32) []unix.SockFilter {
 	const number, architecture, arguments = 0, 4, 16 // offsets in seccomp_data
 	load := func(offset uint32) unix.SockFilter {
@@ -89,10 +89,15 @@ func filter(arch uint32) []unix.SockFilter {
 		unless(unix.BPF_JEQ, unix.SYS_IO_URING_SETUP, 1), result(unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)),
 		unless(unix.BPF_JEQ, unix.SYS_OPENAT2, 1), result(unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)),
 	}
-	for _, send := range []struct{ call, flags uint32 }{{unix.SYS_SENDTO, 3}, {unix.SYS_SENDMSG, 2}} {
-		code = append(code, unless(unix.BPF_JEQ, send.call, 4), load(arguments+8*send.flags),
-			unless(unix.BPF_JSET, unix.MSG_FASTOPEN, 1), result(unix.SECCOMP_RET_ERRNO|uint32(unix.EOPNOTSUPP)), allow)
+	notify, noFastOpen := result(unix.SECCOMP_RET_USER_NOTIF), result(unix.SECCOMP_RET_ERRNO|uint32(unix.EOPNOTSUPP))
+	code = append(code, unless(unix.BPF_JEQ, unix.SYS_SENDTO, 7), load(arguments+8*3), unless(unix.BPF_JSET, unix.MSG_FASTOPEN, 1), noFastOpen,
+		load(arguments+8*5), unless(unix.BPF_JEQ, 0, 1), allow, notify) // by the size of its address
+	message := notify // the filter cannot see whether it has an address
+	if hasNetwork {   // no UDP leaves it, and librdkafka sends each request so
+		message = allow
 	}
+	code = append(code, unless(unix.BPF_JEQ, unix.SYS_SENDMMSG, 1), message,
+		unless(unix.BPF_JEQ, unix.SYS_SENDMSG, 4), load(arguments+8*2), unless(unix.BPF_JSET, unix.MSG_FASTOPEN, 1), noFastOpen, message)
 	for call, paths := range fileCalls {
 		if paths[0].does&opens == 0 {
 			code = append(code, unless(unix.BPF_JEQ, call, 1), result(unix.SECCOMP_RET_USER_NOTIF))

@@ -43,10 +43,12 @@ func (c Command) cmd() *exec.Cmd {
 	return cmd
 }
 
-// Destination is where a program wants to connect: to a TCP address, or to a Unix socket for streams.
+// Destination is where a program wants to connect: to an IP address, or to a Unix socket.
 type Destination struct {
 	IP   netip.AddrPort
 	Path string // absolute, or @ and an abstract name
+	// Datagram says that it wants to send datagrams there. An [Answer] with an Errno drops them, and the program gets no error.
+	Datagram bool
 	// User is set with Path, if the program runs as another user than this process.
 	User *sockets.User
 	// Err says why the address could not be read. The connection then fails, whatever the answer is.

@@ -58,8 +58,9 @@ var clients = map[string]func(argument string) (any, error){
 		}
 		return texts, err
 	},
-	"datagram": func(path string) (any, error) { return net.Dial("unixgram", path) },
-	"packet":   func(path string) (any, error) { return net.Dial("unixpacket", path) },
+	"datagrams": sendDatagrams,
+	"datagram":  func(path string) (any, error) { return net.Dial("unixgram", path) },
+	"packet":    func(path string) (any, error) { return net.Dial("unixpacket", path) },
 	"fastopen": func(string) (any, error) {
 		fd, _ := unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0)
 		return "sent", unix.Sendto(fd, []byte("x"), unix.MSG_FASTOPEN, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: 1})
@@ -204,7 +205,7 @@ func TestLikeDocker(t *testing.T) {
 		if level, why := Best(t.TempDir()); level != Filter || !errors.Is(why, syscall.EPERM) {
 			return fmt.Errorf("the best level is %s: %v", level, why)
 		}
-		out, err = exec.Command(program, "-test.run", "TestConnections/filter", "-test.v").CombinedOutput()
+		out, err = exec.Command(program, "-test.run", "TestConnections/filter|TestDatagrams", "-test.v").CombinedOutput()
 		return err
 	})
 	if err != nil || !strings.Contains(string(out), "--- PASS: TestConnections/filter") {

@@ -130,6 +130,13 @@ func loopback(v6 bool) netip.Addr {
 	return netip.AddrFrom4([4]byte{127, 0, 0, 1})
 }
 
+func socketAddress(family int, a netip.AddrPort) unix.Sockaddr {
+	if family == unix.AF_INET {
+		return &unix.SockaddrInet4{Port: int(a.Port()), Addr: a.Addr().As4()}
+	}
+	return &unix.SockaddrInet6{Port: int(a.Port()), Addr: a.Addr().As16()}
+}
+
 // acceptTCP connects a socket to a new listener, and returns the other end. Java has IPv6 sockets for IPv4 addresses.
 func acceptTCP(fd int, in Network, family int, v6 bool) (net.Conn, error) {
 	host := loopback(v6)
@@ -138,11 +145,7 @@ func acceptTCP(fd int, in Network, family int, v6 bool) (net.Conn, error) {
 		return nil, err
 	}
 	defer l.Close()
-	port := l.Addr().(*net.TCPAddr).Port
-	var address unix.Sockaddr = &unix.SockaddrInet6{Port: port, Addr: host.As16()}
-	if family == unix.AF_INET {
-		address = &unix.SockaddrInet4{Port: port, Addr: host.As4()}
-	}
+	address := socketAddress(family, netip.AddrPortFrom(host, uint16(l.Addr().(*net.TCPAddr).Port)))
 	_ = unix.SetsockoptInt(fd, unix.IPPROTO_TCP, unix.TCP_FASTOPEN_CONNECT, 0) // it would put off the handshake
 	if err := unix.Connect(fd, address); err != nil && err != unix.EINPROGRESS && err != unix.EINTR {
 		return nil, err

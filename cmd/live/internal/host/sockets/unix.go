@@ -77,10 +77,17 @@ func unixSockets(pid int) (all []unixSocket) {
 
 func listedName(name string) string { return strings.ReplaceAll(name, "\x00", "@") }
 
-// Stream reports whether the Unix socket with an inode, in the network of a process, is not one for datagrams or packets.
-func Stream(pid int, inode string) bool {
-	const stream = "0001"
-	return !slices.ContainsFunc(unixSockets(pid), func(s unixSocket) bool { return s.inode == inode && s.kind != stream })
+// The kinds of Unix socket.
+const UnixStream, UnixDatagram, UnixPackets = "UNIX-STREAM", "UNIX-DGRAM", "UNIX-SEQPACKET"
+
+// UnixKind returns the kind of the Unix socket with an inode, in the network of a process. One that is not listed counts as a stream.
+func UnixKind(pid int, inode string) string {
+	for _, s := range unixSockets(pid) {
+		if s.inode == inode {
+			return map[string]string{"0001": UnixStream, "0002": UnixDatagram, "0005": UnixPackets}[s.kind]
+		}
+	}
+	return UnixStream
 }
 
 // BoundBy reports whether one of some processes has the Unix socket with a name. They are in the network of pid.

@@ -150,12 +150,12 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	}
 	out.Failed, out.Replays = r.broken[out.Failure.Result.History], r.replaysOf(out.Failure)
 	r.compare(out.Failure)
+	engine.KeepNames(out.Failed.History.Events())
 	if s.PublishIn != "" {
 		if out.Failed.Folder, err = out.Failed.Folder.Publish(ctx, s.PublishIn); err != nil {
 			return out, exit.Failed(err)
 		}
 	}
-	engine.KeepNames(out.Failed.History.Events())
 	return out, exit.Failed(cmp.Or(out.Failed.save(out.Failure), out.SaveProblems(string(out.Failed.Folder))))
 }
 
