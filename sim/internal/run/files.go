@@ -36,6 +36,9 @@ var created = struct {
 
 // mayChange ends the run if a program is about to change a file that is older than the test.
 func (r *run) mayChange(_ uint64, path string) bool {
+	if isServing() { // that is code of the test
+		return true
+	}
 	path, _ = filepath.Abs(path) // without a working directory, the change fails by itself
 	if _, missing := os.Lstat(path); missing != nil {
 		noteCreated(path)
