@@ -19,7 +19,7 @@ func TestExecFullDisk(t *testing.T) {
 		script string // $0 is the folder of the disk
 		isOut  bool
 	}{
-		"the program fills it": {mount + `exec "$@"`, true},
+		"the program fills it": {mount + `TMPDIR=$0 exec "$@"`, false},
 		"out":                  {mount + fill + `exec "$@"`, true},
 		"temporary":            {mount + fill + `TMPDIR=$0 exec "$@"`, false},
 	} {

@@ -13,8 +13,12 @@ import (
 
 // goProgram returns how an executable was built, or nil if it is not in Go. The go command and Hopcheck itself do not count.
 func goProgram(executable string) *buildinfo.BuildInfo {
-	self, _ := os.Stat("/proc/self/exe")
-	if file, err := os.Stat(executable); err != nil || os.SameFile(file, self) {
+	file, err := os.Stat(executable)
+	if err != nil {
+		return nil
+	}
+	// In the layer of a run, the same file has another device.
+	if self, err := os.Stat("/proc/self/exe"); err == nil && file.Size() == self.Size() && file.ModTime().Equal(self.ModTime()) {
 		return nil
 	}
 	if info, err := buildinfo.ReadFile(executable); err == nil && !strings.HasPrefix(info.Path, "cmd/") {

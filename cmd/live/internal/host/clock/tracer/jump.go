@@ -5,6 +5,7 @@ package tracer
 import (
 	"bytes"
 	"cmp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -167,8 +168,8 @@ func (t *tracer) waits(th *thread) bool {
 	case forgetsCalls && in.number == noCall && th.letter() != 'Z': // it may be about to repeat its call
 		return false
 	}
-	if th.dropWait(now() + t.ahead); in.number == unix.SYS_CONNECT && th.timedSockets {
-		t.seeConnect(th, in)
+	if th.dropWait(now() + t.ahead); th.timedSockets && slices.Contains(ofIsolation, in.number) {
+		t.seeUnstopped(th, in)
 	}
 	if kind := timedCalls[in.number]; kind != nil && !kind.onSocket() || in.number == unix.SYS_WAITID || in.number == unix.SYS_WAIT4 {
 		return true

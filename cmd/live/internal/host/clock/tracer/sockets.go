@@ -117,11 +117,13 @@ func (t *tracer) socketTimeout(c *call, of form) time.Duration {
 
 var connectsToPath = &timedCall{form: ofConnecting, expired: unix.EAGAIN}
 
-// seeConnect begins the wait of a thread that is blocked in connect. The filter of isolation takes precedence over ours for that call:
-// see seccomp(2). But the tracer looks at each thread before a jump.
-func (t *tracer) seeConnect(th *thread, in invocation) {
+// ofIsolation are the calls with a timeout for which the filter of isolation can take precedence over ours: see seccomp(2).
+var ofIsolation = []uint64{unix.SYS_CONNECT, unix.SYS_SENDTO, unix.SYS_SENDMSG, unix.SYS_SENDMMSG}
+
+// seeUnstopped begins the wait of a thread that is blocked in one of them. The tracer looks at each thread before a jump.
+func (t *tracer) seeUnstopped(th *thread, in invocation) {
 	kind := timedCalls[in.number]
-	if family := [2]byte{}; th.readBytes(in.args[1], family[:]) && family[0] == unix.AF_UNIX {
+	if family := [2]byte{}; in.number == unix.SYS_CONNECT && th.readBytes(in.args[1], family[:]) && family[0] == unix.AF_UNIX {
 		kind = connectsToPath
 	}
 	if t.beginWait(&call{thread: th, invocation: in}, kind); th.wait != nil {

@@ -21,7 +21,7 @@ type wait struct {
 	stretched bool   // see pollers.go
 	repeats   bool   // the thread is about to make the call again: see signals.go
 	unstopped bool   // the filter has not stopped its call
-	socket    string // of a connect, to tell it from a later one with the same arguments
+	socket    string // of such a call, to tell it from a later one with the same arguments
 }
 
 // dropWait forgets the last wait of a thread, at a time on the clock.
