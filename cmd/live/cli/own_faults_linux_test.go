@@ -100,7 +100,7 @@ func (f *faultedTest) run(t *testing.T) {
 	order := map[bool]string{true: "wrong", false: "correct"}[f.isWrong]
 	flags := []string{"exec", "--json", "--out", f.in("out"), "--records=6", fmt.Sprint("--kills=", faultedRuns), "--kafka-port=0", "--s3-port=0"}
 	flags = append(flags, "--allow", f.dir) // the commands note there that they have struck
-	if f.flag != "--reset" { // that allows only one run at a time
+	if f.flag != "--reset" {                // that allows only one run at a time
 		flags = append(flags, "--workers=2")
 	}
 	live := exec.Command(os.Args[0], slices.Concat(flags, f.storeFlags(t), f.commandFlags(t), []string{"--"}, consumerThat(t, "stores "+f.store+" "+order))...)
