@@ -21,10 +21,8 @@ import (
 // Memory is the folder for temporary files in memory, on Linux.
 const Memory = "/dev/shm"
 
-const markPrefix = ".hopcheck-temporary-"
-
 // mark has the user in its name, because root gives some of its folders to other accounts.
-var mark = markPrefix + strconv.Itoa(os.Geteuid())
+var mark = ".hopcheck-temporary-" + strconv.Itoa(os.Geteuid())
 
 // prefixes begin the names of our folders among those of other programs. The short one leaves room for sockets.
 var prefixes = []string{"hopcheck-", "live-"}
@@ -60,9 +58,6 @@ func Claim(dir string) {
 	}
 	held.Store(dir, f)
 }
-
-// IsMark reports whether a file name is that of the mark of a temporary folder, of any user.
-func IsMark(name string) bool { return strings.HasPrefix(name, markPrefix) }
 
 // Keep makes a folder an ordinary one again.
 func Keep(dir string) {

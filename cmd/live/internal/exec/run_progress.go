@@ -148,7 +148,6 @@ func (p *runProgress) writeStats() writeStats {
 	a := p.activity
 	records := max(a.inputRecords(), 1)
 	return writeStats{
-		InputRecords:            a.inputRecords(),
 		WrittenRecords:          a.writtenRecords,
 		SinksWrittenPerRecord:   float64(len(a.sinkWrites)) / float64(records),
 		WritesVisibleInRequests: a.writesVisibleInRequests,

@@ -38,18 +38,16 @@ type runSummary struct {
 
 // writeStats say how much the program has written in the last round of a run, and how fast.
 type writeStats struct {
-	InputRecords, WrittenRecords int
-	SinksWrittenPerRecord        float64
-	WritesVisibleInRequests      bool // requests or calls show them, and not only --sink
-	ReadsReplicationStream       bool
+	WrittenRecords          int
+	SinksWrittenPerRecord   float64
+	WritesVisibleInRequests bool // requests or calls show them, and not only --sink
+	ReadsReplicationStream  bool
 
 	StartupTime, TimeToLastWrite     time.Duration // from the beginning of the run
 	TimePerRecord, LongestWritePause time.Duration
 	// These end at the first commit. They are negative if that came earlier, or never.
 	FirstWriteToCommit, LastWriteToCommit time.Duration
 }
-
-func (s writeStats) wroteAllRecords() bool { return s.WrittenRecords == s.InputRecords }
 
 // checkReadsFromOffsetZero returns an error if a later run without faults shows that a program still has the offsets of an earlier
 // one. Its losses would not be real.
