@@ -52,7 +52,7 @@ func (p *program) pasteable(words []string) string {
 }
 
 // byVariables returns a text for double quotes, with ${NAME} for each value of a variable that would be hidden. It returns "" if
-// there is none, or if a shell may change the rest.
+// the text has no such value. It also does so for a text with ! or a line break, which may not survive being pasted.
 func (p *program) byVariables(text string) string {
 	var pairs []string
 	for _, v := range slices.SortedFunc(slices.Values(p.shellVariables), func(a, b string) int { return lengthOfValue(b) - lengthOfValue(a) }) {

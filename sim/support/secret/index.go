@@ -90,7 +90,8 @@ func (x *index) find(all []span, text string, l *letters) []span {
 	return all
 }
 
-// longestAt returns the value that begins with letter i, and how many of its letters the text has. That is 0 if there is none.
+// longestAt finds the longest value that begins at letter i of a text. n counts its letters in the text, which may be cut short.
+// If no value begins there, n is 0.
 func (x *index) longestAt(text string, l *letters, i int) (e entry, n int) {
 	for rest := l.bytes[i:]; len(rest) >= shortest; {
 		at, _ := slices.BinarySearchFunc(x.entries, rest, func(e entry, rest []byte) int {

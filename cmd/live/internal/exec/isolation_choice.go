@@ -25,8 +25,8 @@ func (c *Config) startsContainer() bool {
 	return slices.ContainsFunc(commands, inContainer.MatchString)
 }
 
-// chooseIsolation sets the isolation, unless the user has. Only the user can choose none. It returns why that is no better one, as
-// " (reason)", or "".
+// chooseIsolation sets the isolation, unless the user has. Only the user can choose none. If it has to take the
+// level filter, it returns why the level network does not work, as " (reason)".
 func (s *StartOptions) chooseIsolation(config *Config, tempDir string) (whyNoBetter string, err error) {
 	switch {
 	case s.Isolation == sandbox.None:
