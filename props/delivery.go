@@ -46,10 +46,9 @@ type Delivery struct {
 	// Claims are what the program must guarantee, such as "at least once". They are only saved with a history.
 	Claims []string `json:",omitempty"`
 	// Rules are the names of the user's rules: see [Rule]. Blind are those that also hold if the program writes nothing.
-	// Strict says that a test with an open [Question] is not tested. These too are only saved with a history.
-	Rules  []string `json:",omitempty"`
-	Blind  []string `json:",omitempty"`
-	Strict bool     `json:",omitempty"`
+	// These too are only saved with a history.
+	Rules []string `json:",omitempty"`
+	Blind []string `json:",omitempty"`
 	// With are the kinds of input that were requested, such as [model.InputResent].
 	With []string `json:",omitempty"`
 

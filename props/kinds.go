@@ -23,6 +23,7 @@ const (
 	KindPartial   Kind = "partial"    // [Partial]
 	KindAborted   Kind = "aborted"    // [AbortedInput]
 	KindLeft      Kind = "left"       // [Left]
+	KindPoison    Kind = "poison"     // [PoisonPill]
 	KindRule      Kind = "rule"       // [Rule]
 	KindDrains    Kind = "drains"     // all input of a world is processed
 	KindCrashLoop Kind = "crash-loop" // no process keeps restarting with the same error

@@ -28,6 +28,10 @@ const OncePerEvent Claim = claims.OncePerEvent
 // It is claimed by default if the program writes to a table and to a topic.
 const AllOrNothing Claim = claims.AllOrNothing
 
+// NoPoisonPill claims that the program gives up a record which a server refuses each time, as by a dead letter. One that exits
+// there, or tries again for ever, loses nothing, but breaks this claim.
+const NoPoisonPill Claim = claims.NoPoisonPill
+
 // Claims returns all claims about records. [SameState] is not among them, since not every program has values.
 func Claims() []Claim { return claims.Claims() }
 

@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"io"
-
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/campaign"
@@ -45,7 +43,7 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 //	// fewer faults, and by default no random ones.
 //	Exact bool
 //	// Jumps says that runs which are not exact are on a clock that jumps, so waiting costs little. Otherwise faults last
-//	// seconds, and only a strict hop or a stated outage gets those of minutes, at the end of the table.
+//	// seconds, and only a hop or a stated outage gets those of minutes, at the end of the table.
 //	Jumps bool
 //	// Disk says that the programs keep files, or other results that no request shows, so crash states replace no other kills.
 //	Disk bool
@@ -68,7 +66,7 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 //	// Repeats, if set, reports whether each replay of a failure has shown it, if runs are not exact. It may play some.
 //	Repeats func(*Failure) bool
 //	// Doubts, if set, returns what runs have broken that neither count nor are explained. Each witness says why. These claims
-//	// are unknown, and a strict test is [NotTested].
+//	// are unknown, and the test is [NotTested].
 //	Doubts func() []props.Broken
 type Runner = campaign.Runner
 
@@ -128,11 +126,6 @@ type InHand = campaign.InHand
 // For Hopcheck's commands.
 func (r *Report) Merge(o *Report) { r.internal().Merge(o.internal()) }
 
-// InDoubt reports whether a question or a doubt leaves a claim unknown. A test that is not strict then passes, but must not say "held".
-//
-// For Hopcheck's commands.
-func (r *Report) InDoubt() bool { return r.internal().InDoubt() }
-
 // Result returns what all commands show of a report of world w in the same words, in lines of so many columns. It is for the
 // commands of this module, which add the verdict. replay returns the command that runs the schedule in a file.
 //
@@ -170,9 +163,3 @@ func Excerpt(h *model.History, broken []props.Broken) string { return campaign.E
 //
 // For Hopcheck's commands.
 func Summarize(test, text string) { check.Summarize(test, text) }
-
-// Annotate writes a warning that GitHub Actions shows beside a job that has passed, if the test runs there: see
-// https://docs.github.com/actions/reference/workflow-commands#setting-a-warning-message.
-//
-// For Hopcheck's commands.
-func Annotate(to io.Writer, test, warning string) { check.Annotate(to, test, warning) }

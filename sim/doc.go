@@ -14,7 +14,7 @@
 //
 // # Test a consumer
 //
-//	func TestBill(t *testing.T) { sim.CheckHop(t, sim.Hop{Run: Bill, Strict: true}) }
+//	func TestBill(t *testing.T) { sim.CheckHop(t, sim.Hop{Run: Bill}) }
 //
 // Bill is the program, a func(context.Context) error. It can use franz-go, IBM/sarama or segmentio/kafka-go, with
 // any broker address: every Kafka connection leads to the brokers in memory. The examples of [CheckHop] add a

@@ -94,7 +94,7 @@ func ExampleCheckHop() {
 		return nil
 	}
 	exampletest.Run("TestBill", func(t *testing.T) {
-		sim.CheckHop(t, sim.Hop{Run: bill, Strict: true})
+		sim.CheckHop(t, sim.Hop{Run: bill})
 	})
 	// Output:
 	// broken: lost/orders
@@ -152,7 +152,7 @@ func ExampleCheckHop_generator() {
 		})
 	}
 	exampletest.Run("TestBill", func(t *testing.T) {
-		sim.CheckHop(t, sim.Hop{Run: billSmallOrders, Generator: orders, Strict: true})
+		sim.CheckHop(t, sim.Hop{Run: billSmallOrders, Generator: orders})
 	})
 	// Output:
 	// generated record: value `{"id":"4700000011","cents":90001}`

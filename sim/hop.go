@@ -125,8 +125,7 @@ type Hop struct {
 	// Rules say what is right, such as postgres.Rule("balances add up", query). With rules there is no default claim:
 	// only they, Claims and a stuck program can fail the test.
 	Rules []Rule
-	// Strict fails a test as "not tested" if its verdict would rest on a guess. Otherwise the test asks its question as a
-	// warning, and passes. Rules turn it on.
+	// Strict has no effect: every test is strict. It ends as "not tested" if its verdict would rest on a guess.
 	Strict bool
 }
 

@@ -81,8 +81,7 @@ func (r *Report) Untested(w World) error { return r.internal().Untested(w.intern
 //	// Holdings are the sinks of a hop after the failure. Otherwise they are those without faults, and then those that
 //	// only other runs have.
 //	Holdings []props.Holding `json:"holdings,omitempty"`
-//	// Questions leave a claim of a hop unknown. In a strict test, the status is then [NotTested]. Otherwise each has a
-//	// warning.
+//	// Questions leave a claim of a hop unknown. The status is then [NotTested].
 //	Questions []Question `json:"questions,omitempty"`
 //	// Errors are those that a hop meets in runs without faults: the most frequent ones of its servers, and of its log.
 //	Errors []string `json:"errors,omitempty"`

@@ -54,7 +54,7 @@ type Untried struct {
 	Why  string `json:"why,omitempty"`
 }
 
-// NotTriedText lists NotTried and Expiries, such as "tombstones, hang (--with); quiet (--strict)".
+// NotTriedText lists NotTried and Expiries, such as "tombstones, hang (--with); flood (--records is set)".
 func (b Bounds) NotTriedText() (text string) {
 	all := slices.Clone(b.NotTried)
 	for _, e := range b.Expiries {
@@ -88,7 +88,7 @@ func (b *Bounds) See(h *model.History) {
 		b.HealthRestarts = b.HealthRestarts || e.IsHealthRestart()
 		f, _ := schedule.ParseFault(e.Note) // other notes widen nothing
 		switch a := f.Action; {
-		case a.Do == schedule.Outage, a.Do == schedule.Down && a.Code != schedule.Slow && a.Code != schedule.PartialBulk:
+		case a.Do == schedule.Outage, a.Do == schedule.Down && !slices.Contains([]string{schedule.Slow, schedule.PartialBulk, schedule.Poison}, a.Code):
 			b.OutageS = max(b.OutageS, lasted(events[i:], a.For))
 		case a.Do == schedule.Delay:
 			b.DelayS = max(b.DelayS, lasted(events[i:], a.For))

@@ -24,7 +24,7 @@ func TestCrashGap(t *testing.T) {
 		"cut":            {Crashes{Cut: 2}, false, "2 more got no kill"},
 		"cut, and early": {Crashes{Cut: 2, CutEarly: 1}, true, "2 more got no kill"},
 	} {
-		table := &Table{Crashes: &c.Crashes, Strict: true}
+		table := &Table{Crashes: &c.Crashes}
 		if (table.Untested() != "") != c.gap || (table.Warnings() != nil) != c.gap || !strings.Contains(table.CrashLines(), c.says) {
 			t.Errorf("%s: %q %q%s", name, table.Untested(), table.Warnings(), table.CrashLines())
 		}

@@ -17,7 +17,7 @@ type Gap struct {
 }
 
 // UntestedRisk begins an accepted risk that names a row: "untested:Produce parcels-dlq". The untested cells of that row are
-// then no warnings, and do not fail a strict test.
+// then no warnings, and do not fail the test.
 const UntestedRisk = "untested:"
 
 // GapRisk is an earlier spelling of [UntestedRisk], with the same meaning.
@@ -69,23 +69,26 @@ func (t *Table) Warnings() (all []string) {
 	return all
 }
 
-// Untested says why a strict test with this table has not held, and how to accept that. It returns "" unless the
-// table is complete and has a serious [Gap], a [Write] lacks its kill or its refusal, or no kill has met a state in which a record is
+// Untested says why the test of a hop with this table has not held, and how to accept that. It returns "" unless its core
+// has not run, the table is complete and has a serious [Gap], a [Write] lacks its kill or its refusal, or no kill has met a state in which a record is
 // committed and not stored.
 func (t *Table) Untested() string {
+	if t != nil && t.CoreLeft > 0 {
+		return "the test has ended before each write had its kill and its refusal"
+	}
 	var lacks, flags, fields []string
 	t.gaps(func(row string, c Cell) {
-		if c.Gap.Serious && t.Strict && t.Left == 0 {
+		if c.Gap.Serious && t.Left == 0 {
 			lacks = append(lacks, fmt.Sprintf("the fault %q never struck the write %s: %s", c.Fault, row, c.Gap.Why))
 			flags, fields = including(flags, "--without '"+gapRisk(row)+"'"), including(fields, strconv.Quote(gapRisk(row)))
 		}
 	})
 	for _, unmet := range t.unmetWrites() {
-		if flag := "--without '" + gapRisk(unmet.name) + "'"; t.Strict && unmet.excuse == "" && !slices.Contains(flags, flag) {
+		if flag := "--without '" + gapRisk(unmet.name) + "'"; unmet.excuse == "" && !slices.Contains(flags, flag) {
 			lacks, flags, fields = append(lacks, unmet.String()), append(flags, flag), append(fields, strconv.Quote(gapRisk(unmet.name)))
 		}
 	}
-	if gap := t.crashGap(); gap != "" && t.Strict {
+	if gap := t.crashGap(); gap != "" {
 		lacks, flags, fields = append(lacks, gap), append(flags, "--without "+crashRisk), append(fields, strconv.Quote(crashRisk))
 	}
 	if lacks == nil {

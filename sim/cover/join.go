@@ -8,11 +8,11 @@ func Join(tables []*Table, whole bool) *Table {
 	if tables = slices.DeleteFunc(slices.Clone(tables), func(t *Table) bool { return t == nil }); len(tables) == 0 {
 		return nil
 	}
-	sum := &Table{Settings: tables[0].Settings, Without: tables[0].Without, Strict: tables[0].Strict}
+	sum := &Table{Settings: tables[0].Settings, Without: tables[0].Without}
 	var names []string
 	cells := make(map[[2]string][]Cell)
 	for _, t := range tables {
-		sum.Left, sum.Crashes = sum.Left+t.Left, sum.Crashes.join(t.Crashes)
+		sum.Left, sum.CoreLeft, sum.Crashes = sum.Left+t.Left, sum.CoreLeft+t.CoreLeft, sum.Crashes.join(t.Crashes)
 		sum.Writes = joinWrites(sum.Writes, t.Writes)
 		for _, r := range t.Rows {
 			names = including(names, r.Name)

@@ -15,10 +15,10 @@ type Table struct {
 	Settings Settings `json:"settings"`
 	// Left is how many planned schedules did not run, because the campaign ended before.
 	Left int `json:"left"`
+	// CoreLeft is how many of those belong to the core, without which the test of a hop does not pass.
+	CoreLeft int `json:"core_left,omitempty"`
 	// Without are the risks that the user has accepted.
 	Without []string `json:"without,omitempty"`
-	// Strict says that a serious [Gap] fails the test.
-	Strict bool `json:"strict,omitempty"`
 	// Writes are the kinds of write that have records in runs without faults.
 	Writes []Write `json:"writes,omitempty"`
 	// Flow is set for a pipeline.
@@ -26,6 +26,9 @@ type Table struct {
 	// Crashes is set for a hop or a pipeline.
 	Crashes *Crashes `json:"crashes,omitempty"`
 }
+
+// IsShortened reports whether the campaign has ended before its table was complete. The table may be nil.
+func (t *Table) IsShortened() bool { return t != nil && t.Left > 0 }
 
 // Row is one kind of request, such as "Produce invoices" or "POST payments:80/charges (retry)".
 type Row struct {
@@ -73,6 +76,7 @@ var words = []struct {
 	{props.KindLost, "lost"}, {props.KindRule, "rule"}, {props.KindLeft, "left"}, {props.KindPartial, "half"}, {props.KindStuck, "stuck"}, {props.KindDrains, "stuck"},
 	{props.KindCrashLoop, "stuck"}, {props.KindDuplicate, "twice"}, {props.KindTotals, "differs"}, {props.KindValues, "differs"},
 	{props.KindStale, "stale"}, {props.KindReordered, "order"}, {props.KindResent, "twice"}, {props.KindAborted, "aborted"},
+	{props.KindPoison, "blocks"},
 }
 
 // Add counts a run in which the fault has struck. It keeps the first schedule with the worst verdict.

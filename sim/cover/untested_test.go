@@ -11,7 +11,7 @@ func TestUntestedCellsInBothSpellings(t *testing.T) {
 	for risk, accepted := range map[string]bool{
 		"untested:Produce a": true, "gap:Produce a": true, "untested:Produce b": false, "gap:Produce b": false, "gaps": false,
 	} {
-		table := &Table{Strict: true, Without: []string{risk}, Rows: []Row{{Name: "Produce a", Cells: []Cell{cell}}}}
+		table := &Table{Without: []string{risk}, Rows: []Row{{Name: "Produce a", Cells: []Cell{cell}}}}
 		why, warnings := table.Untested(), table.Warnings()
 		right := why == "" && warnings == nil
 		if !accepted {

@@ -68,11 +68,8 @@ func (t *Table) unmetWrites() (all []unmetWrite) {
 		case w.Refusal == Met:
 			u.lacks = "no kill"
 		}
-		switch {
-		case w.Kill != NotMet && w.Refusal != NotMet:
+		if w.Kill != NotMet && w.Refusal != NotMet {
 			u.excuse = "that risk is accepted"
-		case t.Left > 0:
-			u.excuse = "the test had too few runs"
 		}
 		all = append(all, u)
 	}

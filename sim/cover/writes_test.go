@@ -12,20 +12,19 @@ func TestWritesThatLackAFault(t *testing.T) {
 		warning  string
 		untested bool
 	}{
-		"both have met it": {table: Table{Strict: true, Writes: []Write{{"put a", Met, Met}}}},
-		"no kill":          {Table{Strict: true, Writes: []Write{{"put a", NotMet, Met}}}, "no kill has met the write put a", true},
-		"no refusal":       {Table{Strict: true, Writes: []Write{{"put a", Met, NotMet}}}, "no refusal has met the write put a", true},
-		"not strict":       {Table{Writes: []Write{{"put a", NotMet, NotMet}}}, "no kill and no refusal has met the write put a", false},
+		"both have met it": {table: Table{Writes: []Write{{"put a", Met, Met}}}},
+		"no kill":          {Table{Writes: []Write{{"put a", NotMet, Met}}}, "no kill has met the write put a", true},
+		"no refusal":       {Table{Writes: []Write{{"put a", Met, NotMet}}}, "no refusal has met the write put a", true},
 		"a limit of the user": {
-			Table{Strict: true, Left: 3, Writes: []Write{{"put a", Met, NotMet}}},
-			"no refusal has met the write put a, because the test had too few runs", false,
+			Table{Left: 3, Writes: []Write{{"put a", Met, NotMet}}},
+			"no refusal has met the write put a", true,
 		},
 		"an accepted risk": {
-			Table{Strict: true, Writes: []Write{{"put a", Met, LeftOut}}},
+			Table{Writes: []Write{{"put a", Met, LeftOut}}},
 			"no refusal has met the write put a, because that risk is accepted", false,
 		},
 		"the risk of the other fault is accepted": {
-			Table{Strict: true, Writes: []Write{{"put a", NotMet, LeftOut}}}, "no kill and no refusal has met the write put a", true,
+			Table{Writes: []Write{{"put a", NotMet, LeftOut}}}, "no kill and no refusal has met the write put a", true,
 		},
 	} {
 		if got := strings.Join(c.table.Warnings(), "\n"); got != c.warning {
@@ -41,5 +40,15 @@ func TestShardsMeetAWriteTogether(t *testing.T) {
 	got := joinWrites([]Write{{"put a", Met, NotMet}}, []Write{{"put a", NotMet, Met}, {"put b", NotMet, NotMet}})
 	if want := []Write{{"put a", Met, Met}, {"put b", NotMet, NotMet}}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestNoPassBeforeTheCore(t *testing.T) {
+	met := []Write{{"put a", Met, Met}}
+	if why := (&Table{Left: 3, CoreLeft: 1, Writes: met}).Untested(); why == "" {
+		t.Error("it passes without its whole core")
+	}
+	if why := (&Table{Left: 3, Writes: met}).Untested(); why != "" {
+		t.Errorf("after its core, it is untested because %s", why)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -16,6 +17,7 @@ import (
 type Down struct {
 	Sinks       []string
 	Mode        string
+	Record      string        // its ID, in the mode [schedule.Poison]. Sinks are then the kinds of request
 	From, Until time.Duration // by [Surroundings.Now]
 }
 
@@ -75,15 +77,35 @@ const allBrokers = "all brokers"
 
 func (c *Crossing) takeDown(run Surroundings, f schedule.Fault) {
 	now, sinks := run.Now(), c.sinks()
+	if f.Action.Code == schedule.Poison {
+		if ids := situation.IDs(&c.Event); len(ids) > 0 {
+			id, _, _ := strings.Cut(ids[0], "+")
+			run.TakeDown(Down{Sinks: c.kindsWith(id), Record: id, Mode: schedule.Poison, From: now, Until: now + f.Action.For})
+		}
+		return
+	}
 	if c.Event.Kind == model.Request && f.At.AtStart() {
 		sinks = []string{allBrokers}
 	}
 	run.TakeDown(Down{Sinks: sinks, Mode: f.Action.Code, From: now, Until: now + f.Action.For})
 }
 
+// kindsWith names the request or call if it has a record. A Produce request gets a name for each topic that it has the record for.
+func (c *Crossing) kindsWith(id string) []string {
+	e := c.Event
+	e.Parts = slices.DeleteFunc(slices.Clone(e.Parts), func(p model.Part) bool { return !slices.Contains(idsIn(&p), id) })
+	if len(e.Parts) == 0 {
+		return nil
+	}
+	return situation.Names(&e)
+}
+
 // goesTo reports whether the request or call goes to a sink that is down.
 func (c *Crossing) goesTo(d Down) bool {
 	down := func(sink string) bool { return slices.Contains(d.Sinks, sink) }
+	if d.Record != "" {
+		return slices.ContainsFunc(c.kindsWith(d.Record), down)
+	}
 	return c.Event.Kind == model.Request && down(allBrokers) || slices.ContainsFunc(c.sinks(), down)
 }
 
@@ -126,9 +148,11 @@ func (c *Crossing) suffer(d Down, now time.Duration) {
 	c.Lag = min(lag, left)
 }
 
-// refusal returns the error of a sink that is unavailable or throttled.
+// refusal returns the error of a sink that is unavailable or throttled, or that refuses a record.
 func (c *Crossing) refusal(mode string) string {
 	switch {
+	case mode == schedule.Poison:
+		return schedule.PoisonError(c.Event.Op)
 	case c.Event.Kind == model.Call:
 		return mode // it is one of schedule.StoreErrors
 	case schedule.Commits(c.Event.Op):

@@ -45,7 +45,7 @@ func TestReleasedSlowSinks(t *testing.T) {
 
 // flushesEachMinute returns a sink that calls flush when its oldest record has waited for a minute.
 func flushesEachMinute(flush func(j *Job, upload func())) sim.Hop {
-	return sim.Hop{Replicas: 1, Strict: true, Run: func(ctx context.Context) error {
+	return sim.Hop{Replicas: 1, Run: func(ctx context.Context) error {
 		client, err := Member()
 		if err != nil {
 			return err

@@ -26,7 +26,7 @@ func TestCheckedAccusations(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			effort.WholeOnly(t)
 			h := c.program(false)
-			h.Claims, h.Strict = []sim.Claim{c.claim}, true
+			h.Claims = []sim.Claim{c.claim}
 			if report := campaign(t, world(t, h), 60); report.Conclusion.Status != sim.Held {
 				t.Errorf("the correct program gives %+v, %+v", report.Conclusion, report.Failure)
 			}

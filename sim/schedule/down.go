@@ -22,6 +22,22 @@ const (
 	PartialBulk = "partial-bulk" // a bulk request in Elasticsearch's format gets 200, but some of its items get 429
 )
 
+// Poison is the mode in which a server refuses one record for what it contains: the first one of the request. Each request of the same
+// kind that has this record gets a final error, and all others work. Random schedules do not have it.
+const Poison = "poison"
+
+// TooLong is the error of an SQL server for a value that does not fit its column. Unlike that of a constraint, no program can take it
+// for a duplicate.
+const TooLong = "too-long"
+
+// PoisonError returns the error of the mode [Poison] for an operation, or "" if no server refuses that for one of its records. An
+// UPDATE may be the very one by which a program marks its record as failed.
+func PoisonError(op string) string {
+	return map[string]string{
+		"Produce": "INVALID_RECORD", model.HTTP: "invalid", model.SQL + "insert": TooLong, model.Mongo + "insert": "invalid",
+	}[op]
+}
+
 // shorter returns the milder forms of a fault with a mode that random schedules do not have.
 func (f Fault) shorter() (all []Fault) {
 	for _, d := range downTimes {
@@ -76,6 +92,8 @@ func refuseDown(f Fault) string {
 		return "the fault outage closes the ports of Kafka"
 	case f.At.Kind == model.Request && f.At.AtStart() && !slices.Contains(downModes(f.At), f.Action.Code):
 		return "at a start, Kafka has only the modes refuses and hangs"
+	case f.Action.Code == Poison && PoisonError(f.At.Op) == "":
+		return "a record is poison at a request Produce, or at a call http, sql-insert or mongo-insert"
 	case f.At.Op != model.HTTP && f.Action.Code == PartialBulk:
 		return "a bulk request is a call http"
 	}

@@ -32,7 +32,7 @@ func Finals(p Point) []string {
 // Rejects reports whether the fault refuses a write for what it contains or for who sends it. A program may take
 // that as a reason to give the record up.
 func (f Fault) Rejects() bool {
-	return f.Action.Do == Answer && !f.Closes() &&
+	return f.Action.Code == Poison || f.Action.Do == Answer && !f.Closes() &&
 		slices.Contains([]string{"invalid", "denied", Unauthorized, StatedRefusal, "INVALID_RECORD", "MESSAGE_TOO_LARGE"}, f.Action.Code)
 }
 

@@ -14,6 +14,7 @@ const (
 	Lull    = "lull"    // half of the records at once, and the others after 20 s and one Schedule.Period
 
 	PartialBatch = "partial-batch" // one record, which fills no batch
+	NewGroup     = "new-group"     // the groups have no offsets, and the last records come after a restart. Only real servers need it
 )
 
 // QuietTime outlasts logins, tokens and pooled connections that are valid for an hour.
@@ -21,7 +22,7 @@ const QuietTime = 65 * time.Minute
 
 // Inputs returns the ways in which input can come.
 func Inputs() []string {
-	return []string{Steady, Bursts, Backlog, Flood, Mixed, Quiet, Gaps, Lull, PartialBatch}
+	return []string{Steady, Bursts, Backlog, Flood, Mixed, Quiet, Gaps, Lull, PartialBatch, NewGroup}
 }
 
 // Idle returns for how long the input of the schedule pauses on purpose.

@@ -27,6 +27,8 @@ type Schedule struct {
 	// input and the time for faults follow from them. Both are 0 for a quick program.
 	Period time.Duration
 	Batch  int
+	// OnlyCommits says that the program wrote at once, and Period is only that of its commits.
+	OnlyCommits bool
 	// Midnight is how long after the beginning of the run a day ends, in UTC. 0: the run begins at its usual time.
 	Midnight time.Duration
 }
@@ -46,7 +48,9 @@ func (s Schedule) String() string {
 	if s.Input != "" {
 		fmt.Fprintf(&b, "input %s\n", s.Input)
 	}
-	if s.Period > 0 {
+	if s.Period > 0 && s.OnlyCommits {
+		fmt.Fprintf(&b, "period %v commits\n", s.Period)
+	} else if s.Period > 0 {
 		fmt.Fprintf(&b, "period %v\n", s.Period)
 	}
 	if s.Batch > 0 {

@@ -84,12 +84,13 @@ var verbs = []Verb{
 	},
 	{
 		Name: "down", Do: Down, since: 2, endsLife: true,
-		Usage:    "down PROC life N at KIND OP N for DURATION unavailable|throttled|refuses|hangs|slow|closed-port|partial-bulk",
+		Usage:    "down PROC life N at KIND OP N for DURATION unavailable|throttled|refuses|hangs|slow|closed-port|partial-bulk|poison",
 		Says:     "the server, topic or coordinator that the event goes to is down or slow for all processes",
 		did:      "took the destination of EVENT down for DURATION (CODE)",
 		variants: downs, refuse: refuseDown,
 		words: map[string]word{
 			ClosedPort: {since: 3, undrawnMode: true, did: "stopped the server of EVENT for DURATION, so that connections were refused"},
+			Poison:     {since: 10, undrawnMode: true, did: "refused the first record in EVENT each time that it came, for DURATION"},
 			PartialBulk: {
 				since: 3, undrawnMode: true,
 				did: "answered bulk requests with 200 and refused some of their items, for DURATION from EVENT on",

@@ -69,7 +69,10 @@ func merged(parts []Result) Result {
 		facts.Unjudged = fmt.Sprintf("shard %s: %s", first.Shard, strings.TrimSpace(first.Says))
 	}
 	if sum.Table = cover.Join(tables, whole); whole && !facts.Broken {
-		facts.Unjudged, sum.Warnings = cmp.Or(facts.Unjudged, sum.Table.Untested()), slices.Concat(sum.Warnings, sum.Table.Warnings())
+		sum.Warnings = slices.Concat(sum.Warnings, sum.Table.Warnings())
+		if isOfHop := len(sum.Answers) > 0; isOfHop {
+			facts.Unjudged = cmp.Or(facts.Unjudged, sum.Table.Untested())
+		}
 	}
 	status, reason := facts.Decide()
 	sum.Verdict, sum.Says = VerdictOf(status), cmp.Or(facts.Unjudged, reason)

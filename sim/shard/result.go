@@ -134,7 +134,7 @@ func load(path string) (r Result, err error) {
 func (r Result) String() string {
 	text := fmt.Sprintf("%s: %s, %d schedules, %d faults\n", r.Name, r.Verdict, r.Schedules, r.Faults)
 	for _, a := range r.Answers {
-		text += fmt.Sprintf("  %-13s  %s%s\n", a.Claim, a.Verdict, a.More)
+		text += fmt.Sprintf("  %-14s %s%s\n", a.Claim, a.Verdict, a.More)
 	}
 	if lines := r.Table.CrashLines() + r.Bounds.Lines(); lines != "" && r.Verdict == Held {
 		text += lines[1:] + "\n"

@@ -100,21 +100,17 @@ func TestKillAfterALull(t *testing.T) {
 }
 
 func TestPastEndWithoutALoss(t *testing.T) {
-	for strict, want := range map[bool]sim.Status{false: sim.Held, true: sim.NotTested} {
-		h := commitsWhileIdle(uncured)
-		h.Strict = strict
-		r := playOne(t, h, schedule.Lull, "delay program/0 life 1 request Produce 1 by 1s")
-		if end := r.Conclusion; end.Status != want || !warns(r, "past the end of the log") || end.Answers[0].Verdict != "unknown" {
-			t.Errorf("strict: %v, %+v", strict, end)
-		}
+	r := playOne(t, commitsWhileIdle(uncured), schedule.Lull, "delay program/0 life 1 request Produce 1 by 1s")
+	if end := r.Conclusion; end.Status != sim.NotTested || !warns(r, "past the end of the log") || end.Answers[0].Verdict != "unknown" {
+		t.Errorf("%+v", end)
 	}
 }
 
 func TestPastEndIsAccepted(t *testing.T) {
 	h := commitsWhileIdle(uncured)
-	h.Strict, h.Without = true, []string{schedule.Lull}
+	h.Without = []string{schedule.Lull}
 	r := playOne(t, h, schedule.Lull, "delay program/0 life 1 request Produce 1 by 1s")
-	if end := r.Conclusion; end.Status != sim.Held || r.InDoubt() || !warns(r, "past the end of the log") {
+	if end := r.Conclusion; end.Status != sim.Held || !warns(r, "past the end of the log") {
 		t.Errorf("%+v", end)
 	}
 }

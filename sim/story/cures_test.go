@@ -224,7 +224,7 @@ func TestExpiredRowsAreNotLost(t *testing.T) {
 		sim.NotTested: nil, sim.Held: {{Name: "table inbox", Expires: true}}, sim.Broken: {{Name: "table inbox", Role: sim.Results}},
 	} {
 		h := sweeps(uncured)
-		h.Replicas, h.Strict, h.Sinks = 1, true, stated
+		h.Replicas, h.Sinks = 1, stated
 		r := run(t, h, sim.Campaign{Replay: &sim.Saved{Schedule: schedule.Schedule{World: t.Name(), Seed: 1, Faults: []schedule.Fault{fault}}}})
 		if r.Conclusion.Status != want {
 			t.Errorf("with the statements %v: want %s, got %+v", stated, want, r.Conclusion)

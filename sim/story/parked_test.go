@@ -55,7 +55,7 @@ func tracking(alsoIfKnown bool) sim.Hop {
 			j.Send("labels", "", `{"tracking":%q}`, number)
 		}
 	})
-	h.Strict, h.Services = true, []sim.Service{postgres.SQL("create table parcels (id text primary key, tracking text)")}
+	h.Services = []sim.Service{postgres.SQL("create table parcels (id text primary key, tracking text)")}
 	return h
 }
 

@@ -27,8 +27,8 @@ func campaignFlags(fl *pflag.FlagSet, o *campaign.Options) {
 	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
 	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(sim.Risks(), ", ")+
 		". gaps is input with offset gaps. untested:ROW accepts the untested cells in a row of the table")
-	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m), and the program (default: 10m). "+
-		"A lower value also shortens delays and pauses. On the real clock, the default is 10s for a server unless the test is strict")
+	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m, and 65m if the program still tries then), "+
+		"and the program (default: 10m). A lower value also shortens delays and pauses")
 	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")
 	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: for each core up to 1.5 if the clock jumps, 12 on the real clock, or 4 on a cluster)")
 }
@@ -70,6 +70,7 @@ type reportLine struct {
 	Broken  []string   `json:"broken,omitempty"`
 	Witness string     `json:"witness,omitempty"`
 	Runs    int        `json:"runs"`
+	Planned int        `json:"planned_runs,omitempty"` // if a limit has left some out
 	Fault   string     `json:"fault,omitempty"`
 	Risk    string     `json:"risk,omitempty"`  // the value of --without that accepts the failure
 	Bound   *sim.Bound `json:"bound,omitempty"` // how long a fault must last for the failure
@@ -121,6 +122,9 @@ func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) repo
 		Kind: kind, Version: release.Number(),
 		Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Answers: end.Answers, Bounds: out.Bounds,
 		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved, Errors: end.Errors, Interrupted: out.Interrupted,
+	}
+	if out.Failure == nil && out.Table.IsShortened() {
+		l.Planned = l.Runs + out.Table.Left
 	}
 	l.ask(end.Questions, as)
 	if l.Table != nil || l.Interrupted != nil {

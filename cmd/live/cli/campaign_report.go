@@ -78,7 +78,7 @@ func (l reportLine) answer(r *report.Result, faults int) {
 		brief := fmt.Sprintf("%s (%s)", a.Claim, a.Verdict)
 		switch line := fmt.Sprintf("%s: %s%s", a.Claim, a.Verdict, a.More); {
 		case a.Claimed && a.Verdict == held:
-			claimed = append(claimed, fmt.Sprintf("%s: held in %s (%s)%s", a.Claim, screen.Plural(l.Runs, "run"), screen.Span(l.WallS), a.More))
+			claimed = append(claimed, fmt.Sprintf("%s: held in %s (%s)%s", a.Claim, l.runsPlayed(), screen.Span(l.WallS), a.More))
 		case a.Claimed:
 			claimed = append(claimed, line)
 		case a.Moot:
@@ -99,6 +99,14 @@ func (l reportLine) answer(r *report.Result, faults int) {
 	}
 }
 
+// runsPlayed is such as "74 runs", or "9 of 74 runs" for a test that a limit has shortened.
+func (l reportLine) runsPlayed() string {
+	if l.Planned > 0 {
+		return fmt.Sprintf("%d of %d runs", l.Runs, l.Planned)
+	}
+	return screen.Plural(l.Runs, "run")
+}
+
 // took says for how long the campaign has run.
 func (l reportLine) took() string {
 	if l.ClockS < l.WallS+60 {
@@ -113,9 +121,6 @@ func (p *program) report(out *campaign.Outcome, w words, whole any, l reportLine
 	result := l.result(out, w)
 	p.reported = reported{w.title, result.Whole(), whole}
 	sim.Summarize(w.title, result.Log())
-	if l.Verdict == held && l.asked != "" {
-		sim.Annotate(p.err, w.title, l.asked) // GitHub reads both streams, and standard output may be JSON
-	}
 	var err error
 	for _, path := range slices.Compact([]string{l.TablePage, l.Report}) {
 		if path != "" { // before the screen: Ctrl-C may have ended the reader of the output

@@ -139,7 +139,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&t.Sink, "sink", "", "shell command that prints a line for each result that the test cannot see, as in a file or "+
 		"a server of your own. It sees topics, S3, its own databases and the services of --web")
 	fl.StringVar(&claims, "claim", "", "guarantee to test: at-least-once, at-most-once, exactly-once, in-order, "+
-		"latest-wins, same-state, once-per-event or all-or-nothing, several with commas "+
+		"latest-wins, same-state, once-per-event, all-or-nothing or no-poison-pill, several with commas "+
 		"(default: at-least-once, and the same state of tables without IDs; with rules, none)")
 	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, unstorable, large, aborted or resent; "+
 		"or the faults hang, adds-partition, wipe (with --state) and, on the real clock, downtime; or retries, to repeat a request that got no response. Several with commas")
@@ -162,13 +162,13 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&brokers, "brokers", "", "test on this Kafka cluster, host:port, instead of a broker of its own. The names of "+
 		"topics and groups get a prefix there")
 	fl.BoolVar(&yes, "yes", false, "use brokers of another machine")
-	fl.BoolVar(&t.NewGroup, "new-group", false, "begin each run without committed offsets, to test where a new group starts")
+	addStatedDefaults(fl)
 	campaignFlags(fl, &o)
 	fl.Var(&o.Shard, "shard", "run this part of the table, and write its result for live merge")
 	fl.BoolVar(&fast, "fast-clock", false, "give the program a clock that is ten times as fast, by libfaketime. A failure counts "+
 		"only if it repeats on the real clock")
 	fl.Uint64Var(&o.Seed, "seed", 1, "seed for bursts of input, and for the random runs after the table")
-	fl.IntVar(&kills, "kills", 0, "how many runs to make, unless one breaks the guarantee (default: all that the table needs)")
+	fl.IntVar(&kills, "kills", 0, "how many runs to make (default: all that the table needs). Each write gets a kill and a refusal, even if that takes more")
 	c.MarkFlagsMutuallyExclusive("kills", "for")
 	fl.StringVar(&file, "schedule", "", "run this schedule alone, which an earlier run has saved")
 	fl.StringVar(&t.Out, "out", "exec", "folder for the report, the log, and the files of a run that breaks the guarantee")
@@ -187,7 +187,7 @@ func (p *program) execCommand() *cobra.Command {
 func parseClaims(names string) (claims []sim.Claim, err error) {
 	for _, name := range strings.FieldsFunc(names, func(r rune) bool { return r == ',' }) {
 		claim := sim.Claim(strings.ReplaceAll(name, "-", " "))
-		if all := append(sim.Claims(), sim.SameState, sim.OncePerEvent, sim.AllOrNothing); !slices.Contains(all, claim) {
+		if all := append(sim.Claims(), sim.SameState, sim.OncePerEvent, sim.AllOrNothing, sim.NoPoisonPill); !slices.Contains(all, claim) {
 			return nil, fmt.Errorf("claim %s: want one of %q, with - for each blank", name, all)
 		}
 		claims = append(claims, claim)
@@ -266,38 +266,57 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 			return p.endExec(ctx, t, nil, t.WithGuesses(err), again)
 		}
 	}
+	t.PostponeLaterWork(o)
+	for {
+		if ended, err := p.discover(outer, ctx, t, tell, again); ended {
+			return err
+		}
+		p.introduce(t)
+		tell(firstRuns)
+		out, err := t.Test(ctx, o)
+		beginsAgain := false
+		if err == nil {
+			if beginsAgain, err = t.FindsLaterWork(ctx, o, out); err != nil {
+				out = nil // it has not held yet
+			}
+		}
+		if clear(); t.RefusedConnectionErr() != nil {
+			return t.RefusedConnectionErr()
+		}
+		if found = ""; beginsAgain {
+			continue
+		}
+		if err == nil {
+			err = saveShard(t, o, out)
+		}
+		return p.endExec(ctx, t, out, err, again)
+	}
+}
+
+// discover plays the first runs, and reports whether they have ended the test. A refused connection ends ctx, but not outer.
+func (p *program) discover(outer, ctx context.Context, t *exec.Program, tell func(string), again []string) (ended bool, _ error) {
 	tell(firstRuns)
-	err = t.Discover(ctx)
-	clear()
+	err := t.Discover(ctx)
+	p.console.clear()
 	diagnosis := t.Diagnosis()
-	whereOutputIs := c.saveOutput(diagnosis.Output())
+	whereOutputIs := p.console.saveOutput(diagnosis.Output())
 	explained := func(text string, err error) string {
-		defer clear()
+		defer p.console.clear()
 		return text + whereOutputIs + diagnosis.DiagnoseMissingSettings(outer, err, tell)
 	}
 	switch setting, _ := errors.AsType[*sim.SettingError](err); {
 	case t.RefusedConnectionErr() != nil:
-		return exit.Failed(errors.New(explained(t.RefusedConnectionErr().Error(), t.RefusedConnectionErr())))
+		return true, exit.Failed(errors.New(explained(t.RefusedConnectionErr().Error(), t.RefusedConnectionErr())))
 	case err == nil:
+		return false, nil
 	case errors.As(err, new(exit.Error)) || harness.In(err) != nil || ctx.Err() != nil:
-		return p.endExec(ctx, t, nil, err, again)
+		return true, p.endExec(ctx, t, nil, err, again)
 	case setting != nil && setting.Wrong:
-		return exit.Wrong("%s", sim.WithFlags(err))
+		return true, exit.Wrong("%s", sim.WithFlags(err))
 	case errors.Is(err, sim.ErrNotTested) || diagnosis.HasUnservedRequest():
-		return p.reportExec(t, campaign.Untestable(explained(diagnosis.Explain(err), err)), again)
-	default:
-		return exit.Failed(errors.New(explained(diagnosis.Explain(err), err)))
+		return true, p.reportExec(t, campaign.Untestable(explained(diagnosis.Explain(err), err)), again)
 	}
-	p.introduce(t)
-	tell(firstRuns)
-	out, err := t.Test(ctx, o)
-	if clear(); t.RefusedConnectionErr() != nil {
-		return t.RefusedConnectionErr()
-	}
-	if err == nil {
-		err = saveShard(t, o, out)
-	}
-	return p.endExec(ctx, t, out, err, again)
+	return true, exit.Failed(errors.New(explained(diagnosis.Explain(err), err)))
 }
 
 // introduce says what the program reads and writes.

@@ -35,10 +35,10 @@ func execGroups() []flagGroup {
 		databases += kind.Flag() + " " + kind.Flag() + "-port "
 	}
 	return []flagGroup{
-		{"The program", "config only build dir replicas health state relay from group new-group start-timeout rest"},
+		{"The program", "config only build dir replicas health state relay from group start-timeout rest"},
 		{"Input", "record input request id entity key header lookup records partitions schema key-schema bare registry"},
 		{"Databases and other sinks", databases + "migrate first-rows objects web sink reset"},
-		{"What must hold", "claim rule rule-command strict results dead-letters ignore temporary expires latest rows varying idempotency-key link filters"},
+		{"What must hold", "claim rule rule-command results dead-letters ignore temporary expires latest rows varying idempotency-key link filters"},
 		{"Faults and runs", "kills for timeout keep-going with without outage schedule saved seed workers shard clock fast-clock"},
 		{"Reports", "out json junit"},
 		{"Network", "isolation allow refuse kafka-port s3-port ca-file"},

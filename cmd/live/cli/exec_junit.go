@@ -82,8 +82,6 @@ func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Opt
 	}
 }
 
-const unanswered = "warning: the verdict is unknown, and --strict would fail\n"
-
 // suiteOf returns a test for each claim and for each saved schedule.
 func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 	l, ended := r.line.(execLine)
@@ -121,10 +119,6 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 			test.Skipped = junit.Because(s.Untested)
 		}
 		suite.Cases = append(suite.Cases, test)
-	}
-	if l.Verdict == held && l.asked != "" {
-		unknown := slices.IndexFunc(suite.Cases, func(c junit.Case) bool { return c.Skipped != nil })
-		suite.Cases[max(unknown, 0)].Warning = unanswered + l.asked // the answer may have the name of another claim
 	}
 	return suite
 }

@@ -39,7 +39,7 @@ func (f *statementFlag) Set(text string) error {
 // roleFlags are the names of the flags that state a role.
 var roleFlags = map[sim.Role]string{sim.Results: "results", sim.DeadLetters: "dead-letters", sim.Ignored: "ignore", sim.Temporary: "temporary"}
 
-// statementFlags adds the flags for [sim.Hop].Sinks, Filters and Strict.
+// statementFlags adds the flags for [sim.Hop].Sinks and Filters.
 func statementFlags(fl *pflag.FlagSet, hop *sim.Hop) {
 	add := func(name, form, usage string, parse func(string) (sim.Sink, error)) {
 		fl.Var(&statementFlag{to: &hop.Sinks, form: form, parse: parse}, name, usage)
@@ -79,8 +79,6 @@ func statementFlags(fl *pflag.FlagSet, hop *sim.Hop) {
 		name, field := cutLast(text)
 		return sim.Sink{Name: name, Link: field}, nil
 	})
-	fl.BoolVar(&hop.Strict, "strict", false, "end as not tested if the verdict would rest on a guess, or if a write has met no kill or "+
-		"no refusal. It also adds 65 minutes without input or, on the real clock, the long outages (default with rules)")
 	fl.BoolVar(&hop.Filters, "filters", false, "the program skips some records on purpose: those without an effect in runs "+
 		"without faults")
 }

@@ -120,13 +120,10 @@ func (p *program) reportRuns(f runFlags, name string, out *campaign.Outcome, mor
 			"%s lists all runs", id, p.console.path))
 	}
 	w := words{title: name}
-	switch {
-	case out.Failure != nil:
+	if out.Failure != nil {
 		w.verdict = name + ": broken: " + l.Broken[0]
-	case out.InDoubt():
-		w.verdict = fmt.Sprintf("%s: unknown in %s (%s)", name, screen.Plural(l.Runs, "run"), screen.Span(l.WallS))
-	default:
-		w.verdict = fmt.Sprintf("%s: held in %s (%s)", name, screen.Plural(l.Runs, "run"), screen.Span(l.WallS))
+	} else {
+		w.verdict = fmt.Sprintf("%s: held in %s (%s)", name, l.runsPlayed(), screen.Span(l.WallS))
 	}
 	if out.InHand != nil {
 		w.faults = out.InHand.Faults

@@ -10,7 +10,7 @@ import (
 
 // forGood fits the errors by which a server refuses a write for what it contains or for who sends it, so that no retry helps: those of
 // faults, of Kafka, of HTTP, of PostgreSQL, and of MySQL and MongoDB. The statuses 401, 408, 409 and 429 pass.
-var forGood = regexp.MustCompile(`^(invalid|denied|refused$|INVALID_RECORD|MESSAGE_TOO_LARGE|RECORD_LIST_TOO_LARGE|TOPIC_AUTHORIZATION_FAILED|` +
+var forGood = regexp.MustCompile(`^(invalid|too-long|denied|refused$|INVALID_RECORD|MESSAGE_TOO_LARGE|RECORD_LIST_TOO_LARGE|TOPIC_AUTHORIZATION_FAILED|` +
 	`40[02-6]|41[0345]|422|22\w{3}|2350[23]|23514|1048|1264|1292|1366|1406|1452|3140|3819|4025|121)\b`)
 
 // Rejected reports whether a server has refused a request for the record for good. An unusual record may be refused by the client itself.

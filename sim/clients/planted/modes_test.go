@@ -39,7 +39,7 @@ func (p program) rule() string {
 
 // hop says the same to the simulation as [tools.arguments] does to `live exec`.
 func (p program) hop() sim.Hop {
-	h := sim.Hop{Run: p.runConsumer, Strict: true, Topic: input, Replicas: p.replicas, Partitions: p.partitions()}
+	h := sim.Hop{Run: p.runConsumer, Topic: input, Replicas: p.replicas, Partitions: p.partitions()}
 	if p.sink == web {
 		h.Servers = map[string]http.Handler{"books:80": http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
 	}

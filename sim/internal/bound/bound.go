@@ -80,12 +80,12 @@ func GuessMinFailingDurations(h *model.History, witnessSeqs []int64, fault sched
 }
 
 // LongestFault returns the fault that lasts longest, or the zero value. A delay that only holds a request back until a kill does
-// not count.
+// not count, nor does a record that a server refuses for good.
 func LongestFault(faults []schedule.Fault) (found schedule.Fault) {
 	for _, f := range faults {
 		kills := func(other schedule.Fault) bool { return other.At == f.At && other.Action.Do == schedule.Kill }
 		late := f.Action.Do == schedule.Delay && slices.ContainsFunc(faults, kills)
-		if !late && f.Action.Do != schedule.Stop && f.Action.For > found.Action.For {
+		if !late && f.Action.Do != schedule.Stop && !f.Rejects() && f.Action.For > found.Action.For {
 			found = f
 		}
 	}

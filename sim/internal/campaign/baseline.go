@@ -35,7 +35,7 @@ func runBaseline(p *schedulePlayer, builder *reportBuilder, seed uint64, onHeld 
 	}
 	var b baselineRuns
 	var allEvents model.History
-	for i := uint64(0); i < runs && builder.schedulesLeft() > 0; i++ {
+	for i := uint64(0); i < runs && builder.schedulesLeft() > 0 && builder.report.Schedules < builder.maxSchedules; i++ {
 		s := p.newSchedule(seed + i)
 		res, err := p.play(s)
 		if err == nil && i == 0 && p.runner.Exact {

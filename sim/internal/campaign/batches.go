@@ -147,7 +147,7 @@ func (r *reportBuilder) addBatch(result batchResult) {
 	if r.tally != nil {
 		r.tally.Seen.Add(result.Seen)
 	}
-	r.progress.notify(r.report, r.tally)
+	r.notifyProgress()
 }
 
 // runBatch plays the schedules of one batch in this process, until one breaks a property.

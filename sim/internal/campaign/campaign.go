@@ -138,6 +138,7 @@ func (c Campaign) runSteps(p *schedulePlayer, builder *reportBuilder, results *s
 	}
 	builder.progress.stopAfter(c.For)
 	table := &results.table
+	builder.table = table
 	shrinkTimer := &shrink.TimeBudget{Limit: c.Rapid.ShrinkTime}
 
 	baseline, err := runBaseline(p, builder, c.Seed, c.faultTablePlanner(p, table))

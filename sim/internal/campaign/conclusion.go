@@ -24,8 +24,7 @@ type Conclusion struct {
 	// Holdings are the sinks of a hop after the failure. Otherwise they are those without faults, and then those that
 	// only other runs have.
 	Holdings []props.Holding `json:"holdings,omitempty"`
-	// Questions leave a claim of a hop unknown. In a strict test, the status is then [verdict.NotTested]. Otherwise each has a
-	// warning.
+	// Questions leave a claim of a hop unknown. The status is then [verdict.NotTested].
 	Questions []props.Question `json:"questions,omitempty"`
 	// Errors are those that a hop meets in runs without faults: the most frequent ones of its servers, and of its log.
 	Errors []string `json:"errors,omitempty"`
@@ -88,9 +87,6 @@ func (c Campaign) warnings(conclusion *Conclusion, r *Report, isShard bool) []st
 		if doubt.Witness != conclusion.Reason {
 			all = append(all, doubt.Witness)
 		}
-	}
-	if conclusion.Status == verdict.Held {
-		all = append(all, claims.QuestionWarnings(conclusion.Questions)...)
 	}
 	if len(conclusion.Answers) > 0 {
 		all = append(all, c.Tally.Warnings()...)

@@ -52,12 +52,11 @@ func (c Campaign) whyUntestable(r *Report) string {
 
 // whyUnjudged returns the first reason why a claim could not be judged, or "".
 func (c Campaign) whyUnjudged(r *Report) string {
-	isHop := c.Tally != nil
 	doubt := ""
-	if len(r.Doubts) > 0 && (!isHop || c.Tally.Behaviour.Strict) { // otherwise a doubt is only a warning
+	if len(r.Doubts) > 0 {
 		doubt = r.Doubts[0].Witness
 	}
-	if !isHop {
+	if c.Tally == nil {
 		return doubt
 	}
 	why := cmp.Or(doubt, c.Tally.WhyUnjudged())
@@ -68,7 +67,7 @@ func (c Campaign) whyUnjudged(r *Report) string {
 	if c.Shard.Of() > 1 { // one shard need not strike each program, or test each write
 		return why
 	}
-	return cmp.Or(why, c.Tally.WhyUntouched(), r.Table.Untested())
+	return cmp.Or(why, c.Tally.WhyUntouched(), c.Tally.WhyUnpoisoned(), r.Table.Untested())
 }
 
 // Untested returns an error if the properties of w may have held only because nothing happened: some of

@@ -23,6 +23,9 @@ func (f *Failure) Risk() (name, why string) {
 	if f.Schedule.Input == schedule.PartialBatch {
 		return schedule.PartialBatch, leavesLastRecords
 	}
+	if f.needsNewGroup() {
+		return schedule.NewGroup, "The group had no offsets yet, and started at the end. Set auto.offset.reset=earliest."
+	}
 	if f.Schedule.Midnight > 0 {
 		return scenario.MidnightRisk, "An hour and a day ended while the program was down. Take the date in a name from the record, and not from the clock."
 	}
@@ -50,6 +53,13 @@ func (f *Failure) Risk() (name, why string) {
 		return scenario.LateResponseRisk, "The request succeeded, but its response came late. After a timeout, the outcome is unknown."
 	}
 	return "", ""
+}
+
+// needsNewGroup reports whether a record was skipped because its group had never committed. In a simulation, each run begins like that.
+func (f *Failure) needsNewGroup() bool {
+	startsAtEnd := f.Story != nil && f.Story.Cause != nil && f.Story.Cause.Name == cause.StartsAtEnd
+	changesOffsets := slices.ContainsFunc(f.Schedule.Faults, func(f schedule.Fault) bool { return f.Action.Do == schedule.Change })
+	return f.Schedule.Input == schedule.NewGroup || startsAtEnd && !changesOffsets && !f.Result.History.RealTime()
 }
 
 // mayBeCausedByErrorHandling reports whether the cause is unknown, or is how the program treats the error of a write.

@@ -128,7 +128,7 @@ func uncategorizedOmissions(runner *Runner) []cover.Omission {
 	return all
 }
 
-// omittedRecordFaults says how many records or samples have met no refusal, or no outage.
+// omittedRecordFaults says how many records or samples have met no refusal.
 func omittedRecordFaults(allowed allowedFaults, table *faultTable, hasFailed bool) []cover.Omission {
 	if allowed.world.Hop.Input == nil {
 		return []cover.Omission{{What: scenario.EachRecordRisk, Kind: cover.NotPossible, Why: "only CheckHop and `live exec` have it"}}

@@ -41,7 +41,7 @@ func problemsBesideFailure(f *Failure, table *faultTable, settings cover.Setting
 	if row := table.plan.CommittedFirst(); row != "" && !hasCause(cause.CommitsFirst, cause.NoWait, cause.NoFlush, cause.TooHigh) {
 		all = append(all, "likely: even without faults, a record is committed before "+row+", so a kill can lose it. Commit after the write.")
 	}
-	if slices.Contains(settings.Start, "end") && !hasCause(cause.StartsAtEnd, cause.NewGroup) {
+	if slices.Contains(settings.Start, "end") && !allowed.isAcceptedRisk(schedule.NewGroup) && !hasCause(cause.StartsAtEnd, cause.NewGroup) {
 		all = append(all, "likely: a group without offsets starts at the end, so a kill before its first commit loses records. "+
 			"Set auto.offset.reset=earliest.")
 	}

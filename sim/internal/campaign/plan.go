@@ -33,7 +33,6 @@ func (c Campaign) faultTablePlanner(p *schedulePlayer, table *faultTable) func(s
 func (c Campaign) newPlan(allowed allowedFaults, records *refusalRecordChooser, serverCanCrash bool) *faultplan.Plan {
 	w := allowed.world
 	runner := allowed.runner
-	isStrict := c.Tally != nil && c.Tally.Behaviour.Strict
 	knowsShapes := slices.Contains(runner.Inputs, schedule.Bursts) // such a runner can also pause the input, for a lull
 	o := faultplan.Options{
 		Verbs:         allowed.faultKindsForTable(serverCanCrash),
@@ -43,10 +42,11 @@ func (c Campaign) newPlan(allowed allowedFaults, records *refusalRecordChooser, 
 		Accepted:      w.AcceptsFault,
 		RealTime:      !runner.Exact,
 		Jumps:         runner.Jumps,
-		Long:          c.outage() > 0 || isStrict || slices.Contains(w.Hop.RequestedFaults, scenario.Downtime),
+		Long:          c.outage() > 0 || w.IsHop(),
 		Outage:        c.outage(),
 		Records:       func(s schedule.Schedule) faultplan.Records { return records.chooseRecords(*w, s, runner.Exact) },
 		Lull:          knowsShapes && !allowed.isAcceptedRisk(schedule.Lull),
+		ForbidsPoison: c.Tally != nil && c.Tally.Behaviour.ClaimsAny(claims.NoPoisonPill),
 		Disk:          runner.Disk,
 		Shard:         c.Shard,
 		Timing:        w.Hop.Timing,

@@ -23,8 +23,8 @@ func (n *progressNotifier) stopAfter(limit time.Duration) {
 }
 
 // notify passes on new questions and the report, after a run. It sets report.Stopped if the callback returns false, or the time is
-// over. tally may be nil.
-func (n *progressNotifier) notify(report *Report, tally *claims.Tally) {
+// over and the runs so far are enough for a verdict. tally may be nil.
+func (n *progressNotifier) notify(report *Report, tally *claims.Tally, hasEnoughRuns func() bool) {
 	if n.onQuestion != nil && tally != nil {
 		for _, q := range tally.Questions() {
 			if !n.askedQuestions[q.Asks] && !q.Blocks { // a blocking question ends the campaign, whose verdict then shows it
@@ -34,12 +34,11 @@ func (n *progressNotifier) notify(report *Report, tally *claims.Tally) {
 		}
 	}
 	timeIsOver := !n.deadline.IsZero() && time.Now().After(n.deadline)
-	hasTriedFault := report.Schedules > simulatedBaselineRuns
 	goesOn := true
 	if n.onProgress != nil {
 		goesOn = n.onProgress(report)
 	}
-	if !goesOn || timeIsOver && hasTriedFault {
+	if !goesOn || timeIsOver && hasEnoughRuns() {
 		report.Stopped = true
 	}
 }

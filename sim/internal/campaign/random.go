@@ -86,7 +86,7 @@ func (r randomSchedules) draw(c schedule.Chooser) schedule.Schedule {
 	}
 	// Only the table has the shapes that cost much, or whose failure is postponed.
 	inputs := slices.DeleteFunc(allowed.inputShapes(), func(input string) bool {
-		return slices.Contains(schedule.Situations(), input) || input == schedule.PartialBatch
+		return slices.Contains(schedule.Situations(), input) || input == schedule.PartialBatch || input == schedule.NewGroup
 	})
 	if len(inputs) > 0 {
 		s.Input = append([]string{""}, inputs...)[c.Intn("input", len(inputs)+1)]

@@ -54,7 +54,7 @@ func (c *refusalRecordChooser) chooseRecords(w scenario.World, s schedule.Schedu
 
 	judge := w.Hop.Judge
 	mayDependOnTime := judge == nil || judge.Rest > 0 || judge.ComparesValues()
-	return faultplan.Records{Numbers: numbers, Differ: valuesDiffer, Timed: mayDependOnTime}
+	return faultplan.Records{Numbers: numbers, InOutage: valuesDiffer && isFirstInput, Timed: mayDependOnTime}
 }
 
 // recordNumbersToRefuse returns positions in an input of so many records, the most different record first. Unless runs are exact, it

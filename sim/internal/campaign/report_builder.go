@@ -25,6 +25,7 @@ type reportBuilder struct {
 	targetProperty string // if set, only this property counts as a failure
 	maxSchedules   int
 	progress       progressNotifier
+	table          *faultTable // nil if the runs fill none
 
 	report         *Report
 	tally          *claims.Tally // nil if the campaign tests no hop
@@ -59,7 +60,15 @@ func (r *reportBuilder) schedulesLeft() int {
 	if r.report.Stopped || r.tally != nil && r.tally.WhyBlocked() != "" {
 		return 0
 	}
-	return r.maxSchedules - r.report.Schedules
+	return max(r.maxSchedules-r.report.Schedules, r.coreLeft())
+}
+
+// coreLeft returns how many runs the core of a hop still needs. They run whatever limits the campaign has, unless it has failed.
+func (r *reportBuilder) coreLeft() int {
+	if r.tally == nil || r.table == nil || r.table.plan == nil || r.report.Failure != nil {
+		return 0
+	}
+	return r.table.plan.CoreLeft()
 }
 
 // addRunAndNoteFinding counts a run. It returns a finding if the run breaks a property that the campaign looks for.
@@ -90,7 +99,11 @@ func (r *reportBuilder) addRun(s schedule.Schedule, res *simulate.Result) {
 	if breaksProperty(res, r.targetProperty) {
 		r.progress.onQuestion = nil // no answer can lead to "held"
 	}
-	r.progress.notify(r.report, r.tally)
+	r.notifyProgress()
+}
+
+func (r *reportBuilder) notifyProgress() {
+	r.progress.notify(r.report, r.tally, func() bool { return r.report.Schedules > simulatedBaselineRuns && r.coreLeft() == 0 })
 }
 
 // addRunStats adds what is counted for the runs of any world.
@@ -143,7 +156,6 @@ func (r *reportBuilder) setFaultTable(plan *faultplan.Plan) {
 	table := plan.Table()
 	table.Settings = r.clientSettings
 	table.Without = r.world.Without
-	table.Strict = r.tally != nil && r.tally.Behaviour.Strict
 	r.report.Table = table
 }
 

@@ -2,9 +2,7 @@ package campaign
 
 import (
 	"cmp"
-	"slices"
 
-	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/story"
@@ -12,11 +10,6 @@ import (
 )
 
 // This file turns a [Report] into a [report.Result], from which package report lays out the screen, the log and the page.
-
-// InDoubt reports whether a question or a doubt leaves a claim unknown. A test that is not strict then passes, but must not say "held".
-func (r *Report) InDoubt() bool {
-	return len(r.Doubts) > 0 || len(r.Conclusion.Questions) > 0 || slices.ContainsFunc(r.Conclusion.Answers, isInDoubt)
-}
 
 // Result returns what all commands show of a report of world w in the same words, in lines of so many columns. It is for the
 // commands of this module, which add the verdict. replay returns the command that runs the schedule in a file.
@@ -28,8 +21,6 @@ func (r *Report) Result(w scenario.World, columns int, replay func(file string) 
 	}
 	if conclusion.Status == verdict.Held {
 		result.Bounds = &r.Bounds
-	}
-	if conclusion.Status == verdict.Held && !r.InDoubt() {
 		result.Kind = report.Held
 	}
 	f := r.Failure
@@ -90,5 +81,3 @@ func (r *Report) problemForPage(w scenario.World, p Problem, replay func(file st
 	}
 	return shown
 }
-
-func isInDoubt(a claims.Answer) bool { return a.Claimed && a.Verdict == claims.AnswerUnknown }

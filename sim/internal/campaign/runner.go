@@ -40,7 +40,7 @@ type Runner struct {
 	// fewer faults, and by default no random ones.
 	Exact bool
 	// Jumps says that runs which are not exact are on a clock that jumps, so waiting costs little. Otherwise faults last
-	// seconds, and only a strict hop or a stated outage gets those of minutes, at the end of the table.
+	// seconds, and only a hop or a stated outage gets those of minutes, at the end of the table.
 	Jumps bool
 	// Disk says that the programs keep files, or other results that no request shows, so crash states replace no other kills.
 	Disk bool
@@ -63,7 +63,7 @@ type Runner struct {
 	// Repeats, if set, reports whether each replay of a failure has shown it, if runs are not exact. It may play some.
 	Repeats func(*Failure) bool
 	// Doubts, if set, returns what runs have broken that neither count nor are explained. Each witness says why. These claims
-	// are unknown, and a strict test is [verdict.NotTested].
+	// are unknown, and the test is [verdict.NotTested].
 	Doubts func() []props.Broken
 }
 

@@ -71,6 +71,9 @@ func (c Campaign) fillFaultTable(p *schedulePlayer, builder *reportBuilder, base
 	if err := filler.runPlan(reservedForRandom); err != nil {
 		return nil, err
 	}
+	if filler.finding == nil && builder.report.Schedules > builder.maxSchedules {
+		p.logProgressMessage("the test has made more runs than its limit, because each write needs a kill and a refusal")
+	}
 	err := filler.retryLossWithServerError()
 	return filler.finding, err
 }
@@ -113,7 +116,7 @@ func (f *faultTableFiller) shouldContinue(reservedForRandom int) bool {
 	case f.finding != nil:
 		return f.keepGoing
 	}
-	return needed <= left || left > reservedForRandom
+	return needed <= left || left > reservedForRandom || f.reportBuilder.coreLeft() > 0
 }
 
 // beginLongFaults lets the faults that last minutes on the real clock begin, if the table has no others left.

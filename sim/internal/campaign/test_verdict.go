@@ -53,7 +53,9 @@ func describeAnswers(tally *claims.Tally, result *report.Result, w scenario.Worl
 	result.Unclaimed = []string{fmt.Sprintf("%s: %d schedules, %d kills, %d records",
 		tally.Behaviour, r.Schedules, collection.SumCounts(r.Kills), r.Evidence[scenario.RecordsJudged])}
 	for _, a := range r.Conclusion.Answers {
-		switch line := fmt.Sprintf("  %-13s  %s%s", a.Claim, a.Verdict, a.More); {
+		switch line := fmt.Sprintf("  %-14s %s%s", a.Claim, a.Verdict, a.More); {
+		case a.Claimed && a.Verdict == claims.AnswerHeld && r.Table.IsShortened():
+			claimed = append(claimed, fmt.Sprintf("  %-14s held in %d of %d schedules%s", a.Claim, r.Schedules, r.Schedules+r.Table.Left, a.More))
 		case a.Claimed:
 			claimed = append(claimed, line)
 		case !a.Moot:

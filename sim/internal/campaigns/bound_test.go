@@ -66,8 +66,8 @@ func TestOutageOnEachClock(t *testing.T) {
 	effort.WholeOnly(t)
 	var announced string
 	var searched int // runs after the first failure
-	test := func(program string, strict, jumps bool) *sim.Report {
-		w, failed := withOnly(t, program, sim.Hop{Strict: strict, Replicas: 1}, "down"), false
+	test := func(program string, jumps bool) *sim.Report {
+		w, failed := withOnly(t, program, sim.Hop{Replicas: 1}, "down"), false
 		announced, searched = "", 0
 		r, err := sim.Campaign{World: w, Seed: 1}.RunOn(sim.Runner{
 			Jumps: jumps, Announce: func(text string) { announced = text },
@@ -85,17 +85,14 @@ func TestOutageOnEachClock(t *testing.T) {
 		}
 		return r
 	}
-	if r := test("minute-and-drops", false, false); r.Failure != nil || r.Bounds.OutageS != 10 || !strings.Contains(r.Bounds.Lines(), "long faults") {
-		t.Errorf("not strict: %s%s", r.Conclusion.Status, r.Bounds.Lines())
+	if r := test("minute-and-drops", false); r.Failure == nil || searched > 0 || !strings.Contains(announced, "6 minutes") {
+		t.Errorf("on the real clock: %s, %d more runs, announced %q", r.Conclusion.Status, searched, announced)
 	}
-	if r := test("minute-and-drops", true, false); r.Failure == nil || searched > 0 || !strings.Contains(announced, "6 minutes") {
-		t.Errorf("strict: %s, %d more runs, announced %q", r.Conclusion.Status, searched, announced)
-	}
-	wantBound(t, test("minute-and-drops", false, true).Failure, 60, "lost if the object store is down for")
+	wantBound(t, test("minute-and-drops", true).Failure, 60, "lost if the object store is down for")
 	if searched > 8 {
 		t.Errorf("the search took %d runs", searched)
 	}
-	if f := test("tries-and-drops", false, true).Failure; f == nil || f.Bound != nil || searched != 1 {
+	if f := test("tries-and-drops", true).Failure; f == nil || f.Bound != nil || searched != 1 {
 		t.Errorf("a failure that needs no time: %+v after %d more runs", f, searched)
 	}
 }

@@ -143,15 +143,14 @@ func TestGapAtDeadLetter(t *testing.T) {
 	effort.WholeOnly(t)
 	const always, accepted = math.MaxInt, "untested:Produce parcels-dlq"
 	for _, c := range []struct {
-		strict, accepts bool
-		misses          int
-		want            sim.Status
-		warns           bool
+		accepts bool
+		misses  int
+		want    sim.Status
+		warns   bool
 	}{
-		{true, false, 2, sim.Held, false},
-		{true, false, always, sim.NotTested, true},
-		{false, false, always, sim.Held, true},
-		{true, true, always, sim.Held, false},
+		{false, 2, sim.Held, false},
+		{false, always, sim.NotTested, true},
+		{true, always, sim.Held, false},
 	} {
 		h := hopOfParcels(EachParcel(func(j *Job, p Parcel) {
 			if j.Request(http.MethodPost, "/labels", p.ID) == http.StatusBadRequest {
@@ -159,7 +158,7 @@ func TestGapAtDeadLetter(t *testing.T) {
 				j.Send("parcels-dlq", p.Depot, "%s", p.ID)
 			}
 		}), allBut("error", "crash")...)
-		if h.Strict, h.Replicas = c.strict, 1; c.accepts {
+		if h.Replicas = 1; c.accepts {
 			h.Without = append(h.Without, accepted)
 		}
 		w, err := h.World(t)

@@ -176,7 +176,7 @@ func TestEntities(t *testing.T) {
 				h.Input = []sim.Samples{eventsIn(t, "orders", created), eventsIn(t, "payments", paid), eventsIn(t, "orders", shipped)}
 			}
 			h.Services = []sim.Service{postgres.SQL("create table orders (id text primary key, status text)")}
-			h.Records, h.Replicas, h.Partitions, h.Strict, h.Without = 4, 1, 1, true, allBut("crash", "error", "delay", "backlog")
+			h.Records, h.Replicas, h.Partitions, h.Without = 4, 1, 1, allBut("crash", "error", "delay", "backlog")
 			r := campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly})
 			if r.Failure == nil {
 				if c.broken != "" || r.Conclusion.Status != sim.Held {

@@ -92,7 +92,7 @@ func checkingOut(create, pay emit) sim.Hop {
 // cancelling returns a shop that writes to another topic if an order is not paid in a minute.
 func cancelling() sim.Hop {
 	h := checkingOut(emitsAndWaits, emitsAndWaits)
-	h.Claims, h.Strict = []sim.Claim{sim.ExactlyOnce}, true
+	h.Claims = []sim.Claim{sim.ExactlyOnce}
 	h.Run = func(ctx context.Context) error {
 		var paid sync.Map
 		return checkingOut(func(ctx context.Context, c *kgo.Client, ref, event string) error {

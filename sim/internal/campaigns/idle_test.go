@@ -120,7 +120,7 @@ func cpuSeconds(t *testing.T) float64 {
 func BenchmarkSlowSink(b *testing.B) {
 	secondsOfTest := func(t *testing.T, every time.Duration) float64 {
 		before := cpuSeconds(t)
-		if r := campaignOf(t, sim.Hop{Run: slowSink{every: every}.run, Strict: true}, sim.Campaign{Seed: 1}); r.Failure != nil {
+		if r := campaignOf(t, sim.Hop{Run: slowSink{every: every}.run}, sim.Campaign{Seed: 1}); r.Failure != nil {
 			t.Fatal(r.Failure)
 		}
 		return cpuSeconds(t) - before

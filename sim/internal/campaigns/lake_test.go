@@ -24,7 +24,7 @@ import (
 const deltaTable = "Delta table s3://" + delta.Folder
 
 func toLake(do func(*Job), claims ...sim.Claim) sim.Hop {
-	return sim.Hop{Run: Polling(do), Record: NewParcel, Records: 12, Replicas: 1, Strict: true, Claims: claims}
+	return sim.Hop{Run: Polling(do), Record: NewParcel, Records: 12, Replicas: 1, Claims: claims}
 }
 
 func appending(j *Job)     { delta.Change(j, (*delta.Table).Append) }

@@ -149,7 +149,7 @@ func TestSerialIDs(t *testing.T) {
 // TestResponseLinks has a service whose response is the only place with both IDs.
 func TestResponseLinks(t *testing.T) {
 	for want, do := range map[string]emit{"": emitsAndWaits, "lost/http:requests": swallowsErrors} {
-		h := sim.Hop{Request: "POST /orders", Records: 6, Replicas: 1, Strict: true, Without: allBut("crash", "error")}
+		h := sim.Hop{Request: "POST /orders", Records: 6, Replicas: 1, Without: allBut("crash", "error")}
 		h.Run = func(ctx context.Context) error {
 			client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"))
 			if err != nil {

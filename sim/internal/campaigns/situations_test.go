@@ -71,7 +71,6 @@ func TestSituations(t *testing.T) {
 			effort.WholeOnly(t, schedule.Gaps)
 			test := func(skip func() func(*kgo.Record) bool, without ...string) *sim.Report {
 				h := labelsUnless(skip)
-				h.Strict = true
 				h.Without = append(slices.DeleteFunc(schedule.VerbNames(), func(verb string) bool { return verb == "crash" }), without...)
 				return campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly})
 			}
@@ -122,7 +121,7 @@ func TestNotTried(t *testing.T) {
 	h.With, h.Without = []string{sim.Resent, schedule.AddsPartition}, []string{schedule.Gaps}
 	got := campaignOf(t, h, sim.Campaign{Seed: 1, Schedules: 2}).Bounds
 	const want = "tombstones, unreadable, large, aborted, unstorable, hang (Hop.With); " +
-		"flood (Hop.Records says how many records a run has); quiet (Hop.Strict); " +
+		"flood (Hop.Records says how many records a run has); " +
 		"an error inside a 200 (state a refusal for api:80); each-record (no refusal for 48 of 48 records)"
 	if got.NotTriedText() != want || !slices.Contains(got.NotTried, cover.Untried{What: "hang", Why: "Hop.With"}) {
 		t.Errorf("not tried: %s", got.NotTriedText())

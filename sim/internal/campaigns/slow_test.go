@@ -124,7 +124,7 @@ func linesOf(records []*kgo.Record) string {
 // strictHop has only some verbs, and the usual input.
 func strictHop(run func(context.Context) error, verbs ...string) sim.Hop {
 	others := slices.DeleteFunc(schedule.VerbNames(), func(verb string) bool { return slices.Contains(verbs, verb) })
-	return sim.Hop{Run: run, Strict: true, Records: 12, Without: append(others, "each-record", schedule.Quiet, schedule.Gaps, schedule.Bursts)}
+	return sim.Hop{Run: run, Records: 12, Without: append(others, "each-record", schedule.Quiet, schedule.Gaps, schedule.Bursts)}
 }
 
 func tableOnly(t *testing.T, h sim.Hop) *sim.Report {
@@ -230,32 +230,25 @@ func TestLastRecordsOfABatchWait(t *testing.T) {
 
 // Here no fault at the upload is played, as if the plan had a mistake.
 func TestWriteThatNoFaultHasMetDoesNotHold(t *testing.T) {
-	for _, strict := range []bool{true, false} {
-		h := strictHop(slowSink{every: time.Minute, mistake: ignoresError}.run, "crash", "error")
-		h.Strict = strict
-		w, err := h.World(t)
-		if err != nil {
-			t.Fatal(err)
-		}
-		r, err := sim.Campaign{World: w, Seed: 1, Part: sim.TableOnly}.RunOn(sim.Runner{
-			Jumps: true, Verbs: []string{"crash", "error"}, Inputs: []string{schedule.Steady},
-			Play: func(some []schedule.Schedule) ([]*sim.Result, error) {
-				s := some[0]
-				s.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f schedule.Fault) bool { return f.At.Op == "put" })
-				res, err := sim.Run(t, w, s)
-				return []*sim.Result{res}, err
-			},
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		const unmet = "has met the write put orders/"
-		if warnings := strings.Join(r.Table.Warnings(), "\n"); !strings.Contains(warnings, unmet) {
-			t.Errorf("strict %v: the warnings are\n%s", strict, warnings)
-		}
-		if untested := r.Conclusion.Status == sim.NotTested && strings.Contains(r.Conclusion.Reason, "put orders/"); untested != strict {
-			t.Errorf("strict %v: %s", strict, AsJSON(r.Conclusion))
-		}
+	h := strictHop(slowSink{every: time.Minute, mistake: ignoresError}.run, "crash", "error")
+	w, err := h.World(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := sim.Campaign{World: w, Seed: 1, Part: sim.TableOnly}.RunOn(sim.Runner{
+		Jumps: true, Verbs: []string{"crash", "error"}, Inputs: []string{schedule.Steady},
+		Play: func(some []schedule.Schedule) ([]*sim.Result, error) {
+			s := some[0]
+			s.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f schedule.Fault) bool { return f.At.Op == "put" })
+			res, err := sim.Run(t, w, s)
+			return []*sim.Result{res}, err
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if end := r.Conclusion; end.Status != sim.NotTested || !strings.Contains(end.Reason, "has met the write put orders/") {
+		t.Error(AsJSON(end))
 	}
 }
 

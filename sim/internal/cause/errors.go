@@ -35,7 +35,7 @@ func lastErrorIs(such func(*trace.Step) bool) fact {
 
 // lasts reports whether an error comes again at each try: the server refuses the data, or the sender.
 func lasts(s *trace.Step) bool {
-	return hasCode(s, ofData...) || hasCode(s, "invalid", "denied", "unauthorized", "401 ", "403 ", "404 ", "42501", "TOPIC_AUTHORIZATION_FAILED")
+	return hasCode(s, ofData...) || hasCode(s, "invalid", "too-long", "denied", "unauthorized", "401 ", "403 ", "404 ", "42501", "TOPIC_AUTHORIZATION_FAILED")
 }
 
 func insideSuccess(s *trace.Step) bool { return s.GotStatedRefusal() && hasCode(s, "2") }

@@ -23,6 +23,8 @@ var (
 
 // rules are tried in this order, and the first one that fits counts.
 var rules = []rule{
+	{cause: Poison, needs: facts{breaks(props.KindPoison), neverGivenUp}},
+
 	// Tables of a lake.
 	{cause: DeletesCommitted, needs: facts{deletesFileAfterError}},
 	{cause: DeletesCommitted, needs: facts{deletesNeededFile}, cures: curesForCleanUp},

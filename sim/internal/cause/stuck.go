@@ -48,6 +48,14 @@ func dataRefusedEachTime(c *failure) *evidence {
 	return shownBy(refused[:1], "The server refuses the data of %s each time, and the records behind it wait.", refused[0].Name())
 }
 
+func neverGivenUp(c *failure) *evidence {
+	refused := c.Steps.In(trace.Write).Where((*trace.Step).Failed)
+	if len(refused) == 0 {
+		return nil
+	}
+	return shownBy(refused[:1], "The server refuses the data of %s each time, and the program never gives the record up.", refused[0].Name())
+}
+
 func exitsAtRecordEachTime(c *failure) *evidence {
 	var exits trace.Steps
 	for _, delivery := range c.Steps.In(trace.Delivery) {

@@ -1,9 +1,7 @@
 package check
 
 import (
-	"cmp"
 	"fmt"
-	"os"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -47,18 +45,6 @@ func (c testCampaign) end(t testing.TB, r *campaign.Report) {
 		return
 	}
 	t.Log(text)
-	if r.InDoubt() {
-		warnOfUnknownVerdict(t.Name(), result)
-	}
-}
-
-// warnOfUnknownVerdict shows the questions or doubts of a test that passes.
-func warnOfUnknownVerdict(test string, result report.Result) {
-	why := cmp.Or(result.Open, "\n"+result.Verdict)
-	if !testing.Verbose() { // the log of a test that passes is not shown
-		fmt.Printf("warning: the verdict of %s is unknown%s\n", test, secret.Hide(why))
-	}
-	Annotate(os.Stdout, test, why)
 }
 
 // result returns what `go test` shows of a report. replay is the command for its failure.

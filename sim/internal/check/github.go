@@ -2,7 +2,6 @@ package check
 
 import (
 	"fmt"
-	"io"
 	"os"
 	"regexp"
 	"strings"
@@ -29,17 +28,6 @@ func Summarize(test, text string) {
 		fence += "`"
 	}
 	fmt.Fprintf(f, "### %s\n%s\n%s\n%[2]s\n", markup.ReplaceAllString(test, `\$0`), fence, secret.Hide(text))
-}
-
-// Annotate writes a warning that GitHub Actions shows beside a job that has passed, if the test runs there: see
-// https://docs.github.com/actions/reference/workflow-commands#setting-a-warning-message.
-func Annotate(to io.Writer, test, warning string) {
-	if os.Getenv("GITHUB_ACTIONS") != "true" {
-		return
-	}
-	escaped := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace
-	title := strings.NewReplacer(":", "%3A", ",", "%2C").Replace(escaped(test))
-	fmt.Fprintf(to, "::warning title=%s::%s\n", title, escaped(secret.Hide(strings.TrimSpace(warning))))
 }
 
 // markup matches the characters that have a meaning in Markdown.

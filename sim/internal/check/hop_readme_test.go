@@ -41,7 +41,7 @@ func TestBill(t *testing.T) {
 		}
 		pages[path] = string(text)
 	}
-	h := hop.Hop{Settings: hop.Settings{Run: Bill, Strict: true}}
+	h := hop.Hop{Settings: hop.Settings{Run: Bill}}
 	w, err := h.World(t)
 	if err != nil {
 		t.Fatal(err)

@@ -45,7 +45,7 @@ func TestScreens(t *testing.T) {
 		every           int64
 		schedules, most int
 	}{"pass": {1, 0, report.PassLines}, "question": {2, 10, report.FailureLines}} {
-		w, err := hop.Hop{Settings: hop.Settings{Run: billEvery(c.every), Records: 8, Strict: true}}.World(t)
+		w, err := hop.Hop{Settings: hop.Settings{Run: billEvery(c.every), Records: 8}}.World(t)
 		if err != nil {
 			t.Fatal(err)
 		}

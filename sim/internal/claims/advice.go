@@ -15,7 +15,7 @@ import (
 // flags of `live exec`.
 
 // RulesPage is where the manual says how to write a rule.
-const RulesPage = "docs/verdicts.md#rules"
+const RulesPage = "docs/guides/rules.md"
 
 // QuestionLines returns the questions with both answers, each after a newline. asFlags words statements for `live exec`. It is nil in a
 // Go test, which gets them as fields of a Hop.

@@ -68,13 +68,13 @@ func (t *Tally) answersIfGuessesHold() []Answer {
 	all := append(rules, losses, t.answerOnDuplicates(losses, state))
 	if b.HasOrder {
 		latest := t.answer(LatestWins)
-		if latest.Verdict == AnswerHeld && t.Seen.Unread { // the record in doubt may be the last of its key
+		if latest.Verdict == AnswerHeld && t.Seen.Doubt != "" { // the record in doubt may be the last of its key
 			latest.Verdict, latest.More = AnswerUnknown, ": "+t.Seen.Doubt
 		}
 		all = append(all, t.answer(InOrder), latest)
 	}
 	others := t.answersTo(b.RequestGuarantees(), b.entityGuarantees(), b.inputKindGuarantees(), b.temporaryGuarantees(), b.lakeGuarantees())
-	return slices.Concat(all, others, b.unseenDualWrites(), []Answer{state}, t.hopAnswers())
+	return slices.Concat(all, others, b.unseenDualWrites(), []Answer{state, t.answerOnPoison()}, t.hopAnswers())
 }
 
 // answerOnLosses returns the answer for [AtLeastOnce].

@@ -46,8 +46,8 @@ type Behaviour struct {
 	UnfedTopics, CopiedTopics []string
 	// EntityHint is a note that some samples look like events of one entity, such as one order, or is nil.
 	EntityHint *message.Words
-	// Future is set if the input has dates that the simulation has not reached.
-	Future FutureInput
+	// FutureWarning is set if the input has dates that the simulation has not reached.
+	FutureWarning string
 
 	// Timing says when the program flushes. TimingOmissions say what the runs that measure it have not found out.
 	Timing          policy.Timing
@@ -72,9 +72,6 @@ func (b Behaviour) String() string {
 func (b Behaviour) ClaimsAny(some ...Claim) bool {
 	return slices.ContainsFunc(some, func(c Claim) bool { return slices.Contains(b.Claims, string(c)) })
 }
-
-// FutureInput is what a verdict says about input that lies in the future of the simulation.
-type FutureInput struct{ Warning, Doubt string }
 
 // UsesBaseline reports whether anything is judged by runs without faults. With rules and no claim, nothing is.
 func (b Behaviour) UsesBaseline() bool { return len(b.Rules) == 0 || len(b.Claims) > 0 }

@@ -26,11 +26,15 @@ const OncePerEvent Claim = props.OncePerEventClaim
 // It is claimed by default if the program writes to a table and to a topic.
 const AllOrNothing Claim = "all or nothing"
 
+// NoPoisonPill claims that the program gives up a record which a server refuses each time, as by a dead letter. One that exits
+// there, or tries again for ever, loses nothing, but breaks this claim.
+const NoPoisonPill Claim = "no poison pill"
+
 // Claims returns all claims about records. [SameState] is not among them, since not every program has values.
 func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InOrder, LatestWins} }
 
 // All returns each claim that a user can state.
-func All() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing) }
+func All() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing, NoPoisonPill) }
 
 // SameTotals is [SameState] for sinks without IDs. It is claimed by default if one of them is a table: that each ID is
 // in an inbox says nothing about a balance.

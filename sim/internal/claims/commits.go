@@ -25,7 +25,6 @@ func (t *Tally) commitsIn(h *model.History) (seen Observations) {
 		seen.Commits.PastEnd = found[0].String()
 		if resumesAtCommits := t.Behaviour.Rest == 0; resumesAtCommits && !t.AcceptsPastEnd {
 			seen.Doubt = seen.Commits.PastEnd + ", so a restart may skip records"
-			seen.Unread = t.Behaviour.Strict // the doubt then fails the test
 		}
 	} else if found := offsets.Backwards(h); len(found) > 0 {
 		seen.Commits.Backwards = found[0].String()

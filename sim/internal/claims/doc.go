@@ -16,6 +16,7 @@
 //	which questions leave a claim unknown     questions.go
 //	the text of a question, or of advice      advice.go
 //	a warning or a note beside the verdict    notes.go, and commits.go for wrong commits
+//	a record that a server always refuses     poison.go
 //	what one program of a pipeline has done   pipeline.go, and flow.go for the table of all programs
 //
 // The properties themselves are in package props.

@@ -41,7 +41,8 @@ func (b Behaviour) Guarantees() (all []Guarantee) {
 	}
 	add(b.HasSink(HasTotals), props.SameTotals, SameState, claimsWithRightTotals...)
 	add(b.HasSink(HasValues), props.SameValues, SameState)
-	return slices.Concat(all, b.RequestGuarantees(), b.entityGuarantees(), b.inputKindGuarantees(), b.temporaryGuarantees(), b.programGuarantees())
+	return slices.Concat(all, b.RequestGuarantees(), b.entityGuarantees(), b.inputKindGuarantees(), b.temporaryGuarantees(),
+		b.programGuarantees(), b.poisonGuarantees())
 }
 
 // Properties returns those for what the hop claims, and those that measure the other guarantees.

@@ -7,11 +7,10 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 )
 
-// A run leaves a [props.Question] if it is correct only under a guess, such as "Is topic logs a dead-letter topic?". Three fields
-// of a question say what follows from it, from mild to severe:
+// A run leaves a [props.Question] if it is correct only under a guess, such as "Is topic logs a dead-letter topic?". Two fields
+// of a question say what follows from it:
 //
-//	About    the kinds of property that it leaves open. Their claims are "unknown", which fails only a strict test
-//	Fails    those of About for which any test is "not tested", if they are claimed
+//	About    the kinds of property that it leaves open. Their claims are "unknown", and the test is "not tested" if it has one
 //	Blocks   runs without faults have the question too, so nothing can be tested before it is answered
 //
 // The questions of one run come from [Behaviour.OpenQuestions], or from [QuestionsIn] if a saved history is all there is. Those of
@@ -79,10 +78,8 @@ func (t *Tally) WhyBlocked() string {
 
 // whyQuestionFails says which question fails the test, or returns "".
 func (t *Tally) whyQuestionFails() string {
-	for _, q := range t.Questions() {
-		if t.Behaviour.Strict || t.Behaviour.claimsConcern(q.Fails) {
-			return "the verdict would rest on a guess. " + q.Asks
-		}
+	if open := t.Questions(); len(open) > 0 {
+		return "the verdict would rest on a guess. " + open[0].Asks
 	}
 	return ""
 }
@@ -104,12 +101,4 @@ func (b Behaviour) leavesOpen(q props.Question, c Claim) bool {
 	// each question about a part of "exactly once" matters then.
 	standsForDelivery := c == SameState && b.ClaimsAny(AtLeastOnce) && !b.HasSink(HasIDs)
 	return concerns(q.About, c) || standsForDelivery && concerns(q.About, ExactlyOnce)
-}
-
-// QuestionWarnings returns one for each question that does not fail the test.
-func QuestionWarnings(open []props.Question) (all []string) {
-	for _, q := range open {
-		all = append(all, "the verdict is unknown, and a strict test would fail. "+q.Asks)
-	}
-	return all
 }

@@ -1,6 +1,7 @@
 package claims
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -28,10 +29,8 @@ type Tally struct {
 type Observations struct {
 	// Compared counts the runs whose values were compared with the baseline, and Ruled those whose rules were checked.
 	Compared, Ruled int
-	// Doubt says why a record may be lost, although no run shows that. Unread says that this doubt fails the test, as when a sink
-	// cannot be read.
-	Doubt  string
-	Unread bool
+	// Doubt says why a record may be lost, although no run shows that, as when a sink cannot be read.
+	Doubt string
 	// Faulty are the sinks that only runs with faults have written to, such as a dead-letter topic.
 	Faulty []props.Holding
 	// Questions are all open questions, also those about what is not claimed.
@@ -39,20 +38,19 @@ type Observations struct {
 	// Hops is for the programs of a pipeline, and Commits has wrong commits.
 	Hops    programObservations
 	Commits commitObservations
+	Poison  poisonObservations
 }
 
-// Add adds more to s. The first doubt stays, unless a later one fails the test.
+// Add adds more to s. The first doubt stays.
 func (s *Observations) Add(more Observations) {
 	s.Compared += more.Compared
 	s.Ruled += more.Ruled
 	s.Hops.add(more.Hops)
 	s.Commits.add(more.Commits)
+	s.Poison.add(more.Poison)
 	s.Questions = props.WithQuestions(s.Questions, more.Questions...)
 	s.Faulty = append(s.Faulty, otherSinks(more.Faulty, s.Faulty)...)
-	if more.Doubt != "" && (s.Doubt == "" || more.Unread && !s.Unread) {
-		s.Doubt = more.Doubt
-		s.Unread = more.Unread
-	}
+	s.Doubt = cmp.Or(s.Doubt, more.Doubt)
 }
 
 // otherSinks returns those of all whose names are not among known.
@@ -65,9 +63,7 @@ func otherSinks(all, known []props.Holding) []props.Holding {
 // NewTally returns a tally that has only the doubts and the questions of the baseline.
 func (b Behaviour) NewTally() *Tally {
 	t := &Tally{Behaviour: b, Baseline: b.Baseline, broken: make(map[string]string), unconfirmed: make(map[string]bool)}
-	t.Seen.Doubt = b.LostAtOnePace()
-	t.Seen.Unread = t.Seen.Doubt != ""
-	t.Seen.Add(Observations{Doubt: b.Future.Doubt, Questions: b.droppedWithoutFaults()})
+	t.Seen.Add(Observations{Doubt: b.LostAtOnePace(), Questions: b.droppedWithoutFaults()})
 	return t
 }
 
@@ -116,10 +112,11 @@ func (t *Tally) Add(h *model.History) {
 		Questions: slices.Concat(review.Questions, t.Behaviour.Unwritten(h)),
 	})
 	t.Seen.Hops.add(t.Behaviour.hopsIn(h))
+	t.Seen.Poison.add(t.Behaviour.poisonIn(h))
 	t.Seen.Add(t.commitsIn(h))
 	for _, f := range review.Records {
 		if f.Unread {
-			t.Seen.Add(Observations{Doubt: fmt.Sprintf("%s may be lost: %s", f.Position, f.Doubt), Unread: f.Unread})
+			t.Seen.Add(Observations{Doubt: fmt.Sprintf("%s may be lost: %s", f.Position, f.Doubt)})
 		}
 	}
 }

@@ -20,9 +20,7 @@ func (t *Tally) WhyUnjudged() string {
 	}
 	// The judge guesses some things, such as that a topic named "logs" has no results. Questions about these come last.
 	for _, a := range t.answersIfGuessesHold() {
-		// A doubt about losses makes the answer unknown. It fails the test only with Seen.Unread, as when an output could not be read.
-		isMildDoubt := a.Claim == AtLeastOnce && !t.Seen.Unread
-		if a.Claimed && a.Verdict == AnswerUnknown && !isMildDoubt {
+		if a.Claimed && a.Verdict == AnswerUnknown {
 			return string(a.Claim) + a.More
 		}
 	}

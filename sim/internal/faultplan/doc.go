@@ -13,6 +13,7 @@
 //
 // recipes.go: the columns, and their faults with times and likelihood; a new one is a row there. plan.go: which run,
 // and when. settings.go: which come first because of the program's settings. times.go: how long faults last on each clock.
+// core.go: which of them no test leaves out. lasting.go: which go on while the program tries again.
 // trial.go: at which request they aim. point.go: how a schedule names it. goal.go: whether a run counts for its cell, and the
 // next try. conditions.go: what must happen meanwhile. failed_commit.go: and after a commit.
 // rows.go: the table, with its error paths and gaps. steps.go: the requests in a history.

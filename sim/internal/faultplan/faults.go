@@ -120,6 +120,14 @@ func (t target) firstAtServer() bool {
 	return i >= 0 && t.steps[i].kind == t.kind
 }
 
+// firstOfProgram reports whether the request is the first write or commit of its program after a delivery.
+func (t target) firstOfProgram() bool {
+	i := slices.IndexFunc(t.steps, func(s *step) bool {
+		return s.class != reads && s.cause != nil && s.cause.Delivers() && program(s.Proc) == program(t.Proc)
+	})
+	return i >= 0 && t.steps[i] == t.step
+}
+
 // firstOfAll reports whether the request is of the first kind that any program writes for the input.
 func (t target) firstOfAll() bool {
 	i := slices.IndexFunc(t.steps, func(s *step) bool { return s.class == writes && s.stake >= withInput })

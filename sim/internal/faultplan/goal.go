@@ -15,7 +15,10 @@ type goal struct {
 	turn   int    // of its request on the usual path
 	rank   [2]int
 	long   bool
-	write  *recordWrite // only if its faults are for records
+	core   bool
+	// prolonged says that its fault lasts for the quiet time: see lasting.go.
+	prolonged bool
+	write     *recordWrite // only if its faults are for records
 
 	faults []schedule.Fault // that it adds
 	input  string
@@ -73,7 +76,7 @@ func (p *Plan) settle(g goal, in *run, broken bool) (counts bool) {
 	default:
 		lack, next = p.aimAgain(g, in, alike)
 	}
-	wanted := !got.earned || g.row.handler || ofSuccessor(g.row.path) // each way there may be other code
+	wanted := !got.earned || g.prolonged || g.row.handler || ofSuccessor(g.row.path) // each way there may be other code
 	if next.tried++; wanted && !p.tryAgain(g, next) {
 		got.lack, got.unmet = lack, unmet
 		got.provoked = got.provoked || next.came == next.tried

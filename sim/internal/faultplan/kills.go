@@ -15,6 +15,7 @@ type kill struct {
 	from *Trial
 	row  string   // of its request
 	also []*state // that its moment has too
+	core bool     // a run without faults has the state, and a record is committed there that lacks a result
 }
 
 // How many runs a state of each urgency gets, and in which round. By a late round, other kills have met most states.
@@ -54,6 +55,7 @@ func (p *Plan) queueKill(s *state, k kill) {
 	if again && !(p.RealTime && s.urgency == early) {
 		return
 	}
+	k.core = s.urgency == early && k.from.depth == 0
 	t := &Trial{Schedule: k.Schedule, kills: &k, rank: [2]int{killRounds[s.urgency], len(recipes)}, depth: k.from.depth + 1, via: k.from.Way().Cells}
 	if rare := s.urgency == usualOne && k.Input == schedule.Flood; p.RealTime && (s.urgency == early || rare) {
 		t.rank = [2]int{firstRound, -1}

@@ -2,6 +2,7 @@ package faultplan
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -27,6 +28,10 @@ func (m *metWrites) see(t *Trial, in *run) {
 		}
 		if hasRecords := s.situation.ID != "" || s.CommitsTable(); isBaseline && hasRecords && s.stake >= withInput && s.path == "" {
 			m.usual = including(m.usual, s.kind)
+		}
+		if strings.HasSuffix(s.kind, otherNames) { // a fault at one of them says nothing about the rest
+			m.usual = including(m.usual, s.kind)
+			continue
 		}
 		for _, action := range struck[schedule.PointOf(s.Event)] {
 			switch action {

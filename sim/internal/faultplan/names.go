@@ -9,14 +9,19 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/situation"
 )
 
-// mostNames is how many rows one operation gets on one server. If there are more, the names are data.
-const mostNames = 8
+// Each name in a run without faults gets a row, however many there are. Faults may bring further ones, such as a dead-letter topic
+// for each topic. If they bring many more than that, the names may be made up in each run, and a plan would never end. Then the rest
+// shares a row, which no schedule can aim at, so it stays untested.
+const furtherNames, furtherNamesForEach, otherNames = 8, 3, " (others)"
 
 // namer names kinds of request, alike in all runs of a campaign.
 type namer struct {
 	delivery props.Delivery
 	keys     map[string]bool     // of the records that were read
 	known    map[string][]string // names by operation and server
+	further  map[string]int      // how many of those only runs with faults have
+	// hasFaults says that the run which is being read has faults.
+	hasFaults bool
 }
 
 // names returns the kinds of a request: one, or for a Produce one for each topic.
@@ -74,10 +79,13 @@ func lakeKind(e *model.Event) string {
 
 func (n *namer) few(family, name string) string {
 	if !slices.Contains(n.known[family], name) {
-		if len(n.known[family]) == mostNames {
-			return model.Printable(family) + " (others)"
+		further := n.further[family]
+		if usual := len(n.known[family]) - further; n.hasFaults && further >= furtherNames+furtherNamesForEach*usual {
+			return model.Printable(family) + otherNames
 		}
-		n.known[family] = append(n.known[family], name)
+		if n.known[family] = append(n.known[family], name); n.hasFaults {
+			n.further[family]++
+		}
 	}
 	return model.Printable(strings.TrimSpace(name))
 }

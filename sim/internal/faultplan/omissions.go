@@ -3,7 +3,6 @@ package faultplan
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/cover"
 )
@@ -24,7 +23,7 @@ func (p *Plan) OmittedLongFaults() []cover.Omission {
 	case p.Long:
 		return []cover.Omission{{What: "some long faults", Kind: cover.Simplified, Why: "too few workers"}}
 	}
-	return []cover.Omission{{What: "long faults", Kind: cover.Simplified, Why: "on the real clock, only a strict test has them"}}
+	return []cover.Omission{{What: "long faults", Kind: cover.Simplified, Why: "on the real clock, only with --outage"}}
 }
 
 // OmittedHopFaults returns the faults that a hop should meet, and that the plan cannot aim at this program.
@@ -41,27 +40,20 @@ func (p *Plan) OmittedHopFaults() (all []cover.Omission) {
 	return slices.Concat(all, p.omittedRecovery(), p.omittedRefusals())
 }
 
-// OmittedRecordFaults says how many records have met no refusal, or no outage. total counts those that should, and planned those
+// OmittedRecordFaults says how many records have met no refusal. total counts those that should, and planned those
 // that Options.Records has returned. If some are in no run, settingForUnsent names the setting that sends more.
 func (p *Plan) OmittedRecordFaults(total, planned int, settingForUnsent string) []cover.Omission {
 	unrefused := total - planned + p.countRecordsMissingRefusal()
-	outages := p.countRecordOutagesOverBudget()
-	if unrefused+outages == 0 {
+	if unrefused == 0 {
 		return nil
 	}
 	unit := "records"
 	if p.RealTime {
 		unit = "samples"
 	}
-	var reasons []string
-	if outages > 0 {
-		reasons = append(reasons, fmt.Sprintf("no outage at %d of the writes of the most different %s", outages, unit))
-	}
-	if unrefused > 0 {
-		reasons = append(reasons, fmt.Sprintf("no refusal for %d of %d %s", unrefused, total, unit))
-	}
+	why := fmt.Sprintf("no refusal for %d of %d %s", unrefused, total, unit)
 	if settingForUnsent != "" {
-		reasons = append(reasons, "and a run has only some: "+settingForUnsent)
+		why += ", and a run has only some: " + settingForUnsent
 	}
-	return []cover.Omission{{What: EachRecordRisk, Kind: cover.OverBudget, Why: strings.Join(reasons, ", ")}}
+	return []cover.Omission{{What: EachRecordRisk, Kind: cover.OverBudget, Why: why}}
 }

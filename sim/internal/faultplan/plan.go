@@ -40,6 +40,8 @@ type Options struct {
 	Records func(schedule.Schedule) Records
 	// Lull says that a schedule may have that input: see [Plan.PastEnd].
 	Lull bool
+	// ForbidsPoison says that the user claims that the program gives up a record which a server always refuses.
+	ForbidsPoison bool
 	// Disk says that the programs keep files.
 	Disk bool
 	// Shard has some of the recipes, and all error paths that these lead to.
@@ -62,9 +64,11 @@ type Plan struct {
 	queue     []*Trial
 	elsewhere []*Trial // of other shards
 	long      []*Trial // that wait for [Plan.BeginLong]
-	records   recordTrials
+	// unrefused has the planned refusals for records that have not counted yet.
+	unrefused map[refusal]bool
 	recovery  recoveryTrials
 	followed  []way // the faults after which a recipe has its trial: see [recipe.after]
+	prolonged []way // see [Plan.prolong]
 	met       metWrites
 	shortened int // faults without a long trial, because Long is not set, or there were too few workers
 	begun     bool
@@ -100,7 +104,10 @@ func (t *Trial) final() bool {
 	if len(t.goals) > 0 && t.goals[0].recipe.duringFlush { // a kill must follow if that commits too much
 		return t.long
 	}
-	if t.long || t.stretched || t.Schedule.Midnight > 0 || slices.Contains([]string{schedule.Quiet, schedule.Gaps, schedule.Lull, schedule.PartialBatch}, t.Schedule.Input) {
+	if t.long || t.stretched || len(t.goals) > 0 && t.goals[0].prolonged {
+		return true
+	}
+	if t.Schedule.Midnight > 0 || slices.Contains([]string{schedule.Quiet, schedule.Gaps, schedule.Lull, schedule.PartialBatch}, t.Schedule.Input) {
 		return true
 	}
 	return len(t.goals) > 0 && (t.goals[0].recipe.input != "" || t.goals[0].recipe.of == starts)
@@ -125,8 +132,8 @@ type Outcome struct {
 // New returns a plan without rows. [Plan.Learn] adds them.
 func New(o Options) *Plan {
 	return &Plan{
-		Options: o, members: map[string]bool{}, namer: namer{keys: map[string]bool{}, known: map[string][]string{}},
-		records: recordTrials{unrefused: map[refusal]bool{}},
+		Options: o, members: map[string]bool{}, namer: namer{keys: map[string]bool{}, known: map[string][]string{}, further: map[string]int{}},
+		unrefused: map[refusal]bool{},
 	}
 }
 
@@ -148,6 +155,9 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 		})
 		p.namer.delivery, _ = props.DeliveryIn(h)
 		for i, input := range p.Inputs {
+			if input == schedule.NewGroup { // only a kill shows anything there
+				continue
+			}
 			other := s
 			if other.Input = input; p.RealTime && slices.Contains(schedule.Situations(), input) { // these take long, and a flood shows rare crash states
 				i = 0
@@ -163,7 +173,7 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 	p.seeStates(t, in, Outcome{History: h})
 	p.expand(t, in)
 	if p.RealTime {
-		p.refuseFirst()
+		p.rankStatedRefusalsFirst()
 	}
 	if first {
 		p.planFirstStart(t, in)
@@ -171,19 +181,6 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 	p.planRestarts(t, in)
 	if p.Records != nil {
 		p.planRecords(t, h, in, p.Records(s))
-	}
-}
-
-// refuseFirst moves one refusal by a database or a web service to the front. People make few runs in real time, and to
-// go on after such an error is a usual mistake that no kill shows.
-func (p *Plan) refuseFirst() {
-	p.rankStatedRefusalsFirst()
-	for _, t := range p.queue {
-		if g := t.goals; len(g) > 0 && g[0].recipe.column == refused && g[0].row.class == writes &&
-			(g[0].at.Op == model.HTTP || model.DatabaseOf(g[0].at.Op) != "") {
-			t.rank[0] = firstRound
-			return
-		}
 	}
 }
 
@@ -209,7 +206,7 @@ func (p *Plan) expand(from *Trial, in *run) {
 		for i := range recipes {
 			if round, ok := p.round(&recipes[i], from, r, turn); ok && recipes[i].of&s.class != 0 && !p.replaced(&recipes[i], r, turn) {
 				round = p.hurry(round, i, from, target{firstWithInput(alike), p, in})
-				a := aiming{from: from, run: in, row: r, turn: turn, rank: [2]int{round, i}}
+				a := aiming{from: from, run: in, row: r, turn: turn, rank: [2]int{round, i}, core: p.isCore(&recipes[i], from, r, turn, firstWithInput(alike))}
 				for _, a.long = range p.lengthsOf(&recipes[i]) {
 					p.plan(a, alike)
 				}
@@ -272,7 +269,7 @@ func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok b
 	case r.atMidnight:
 		round, ok = lastRound, p.Midnight && from.depth+turn+earlier == 0 && input == ""
 	case r.duringFlush:
-		round, ok = otherInput, p.Timing.Period > 0 && p.Lull && from.depth+turn+earlier == 0 && input == ""
+		round, ok = otherInput, p.Timing.FlushPeriod() > 0 && p.Lull && from.depth+turn+earlier == 0 && input == ""
 	case r.whileCollecting:
 		round, ok = int(usual), p.Timing.IsSlow() && from.depth+turn == 0 && input == p.inputWhileCollecting(r)
 	case r.input != "":
@@ -306,7 +303,7 @@ func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok b
 		round, ok = round+errorPath, r.level == always && (input == schedule.Backlog || len(p.Inputs) == 0 && earlier == 1)
 	}
 	switch {
-	case r.column == leader:
+	case r.column == leader, r.input == schedule.NewGroup: // such a loss must hide no other
 		round = lastRound
 	case p.RealTime && r.column == race: // one short run, and no other cell shows such a mistake
 		round = int(always)
@@ -345,12 +342,16 @@ func (p *Plan) inTurns() []*Trial {
 			t.turn = p.turns[name]
 		}
 	}
-	return slices.SortedStableFunc(slices.Values(p.queue), func(a, b *Trial) int { return cmp.Or(slices.Compare(a.rank[:], b.rank[:]), a.turn-b.turn) })
+	return slices.SortedStableFunc(slices.Values(p.queue), func(a, b *Trial) int { return cmp.Or(compareRanks(a, b), a.turn-b.turn) })
+}
+
+func compareRanks(a, b *Trial) int {
+	return cmp.Or(compareCore(a, b), slices.Compare(a.rank[:], b.rank[:]))
 }
 
 // Next adds trials to some pending ones, up to n in all. They stay planned until [Plan.Done].
 func (p *Plan) Next(pending []*Trial, n int) []*Trial {
-	slices.SortStableFunc(p.queue, func(a, b *Trial) int { return slices.Compare(a.rank[:], b.rank[:]) })
+	slices.SortStableFunc(p.queue, compareRanks)
 	for _, t := range p.inTurns() {
 		if len(pending) < n && !slices.Contains(pending, t) {
 			pending, t.begun = append(pending, t), true
@@ -358,7 +359,9 @@ func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 	}
 	// Most pending ones still wait for a core, so early rounds go before error paths. They find more mistakes, and their
 	// runs lead to further trials, for which the end of the campaign would wait.
-	slices.SortStableFunc(pending, func(a, b *Trial) int { return min(a.rank[0], errorPath) - min(b.rank[0], errorPath) })
+	slices.SortStableFunc(pending, func(a, b *Trial) int {
+		return cmp.Or(compareCore(a, b), min(a.rank[0], errorPath)-min(b.rank[0], errorPath))
+	})
 	return pending
 }
 
@@ -397,6 +400,7 @@ func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 	for _, g := range counted {
 		p.planRecovery(t, g, in)
 		p.planFollowUps(t, g, in)
+		p.prolong(g, in)
 	}
 	return met
 }

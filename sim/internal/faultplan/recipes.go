@@ -49,6 +49,10 @@ type recipe struct {
 	// faults are lines of a schedule, with semicolons between them and the placeholders of [target.fill]. If one of
 	// these has no value for a request, the recipe is not used there.
 	faults string
+	// core says that a kind of write or commit gets it in each test, however short: see core.go.
+	core bool
+	// prolongs says that the fault gets another run, for the quiet time, if the program is still trying at its end: see lasting.go.
+	prolongs bool
 	// quick replaces faults if there is no time to wait for a session timeout. It is mostly "".
 	quick string
 	// lasts is the value of the placeholder $time, and twice that of $half. short is its value where minutes are too long: see [Options.timeOf].
@@ -127,17 +131,19 @@ const peerJoinsLate = "$latecomer"
 
 const lateResponse = "delay $me $answer by $time"
 
+const poisoned = "down $me at $event for $time " + schedule.Poison
+
 const conflicting = "error $me $event conflict"
 
 // recipes are in the order in which they run: those that find most mistakes come first.
 var recipes = []recipe{
-	{column: killed, of: writes | commits, faults: killedAfter, inRecovery: true},
+	{column: killed, of: writes | commits, faults: killedAfter, inRecovery: true, core: true},
 	{column: killed, of: writes | commits, faults: "wipe $me after $event", onRequest: "wipe"},
 	// A backlog may be done at the first commit. Then no later record needs the state.
 	{column: killed, of: commits, faults: "wipe $me after $event", onRequest: "wipe", flowing: true},
-	{column: late, of: writes, faults: "delay $me $event by $commit; crash $me before $event", needs: commitsChance, inRecovery: true},
-	{column: killed, of: writes | commits, faults: killedBefore},
-	{column: refused, of: writes | reads, faults: "error $me $event $final", inRecovery: true},
+	{column: late, of: writes, faults: "delay $me $event by $commit; crash $me before $event", needs: commitsChance, inRecovery: true, core: true},
+	{column: killed, of: writes | commits, faults: killedBefore, core: true},
+	{column: refused, of: writes | reads, faults: "error $me $event $final", inRecovery: true, core: true},
 	{column: sigterm, of: writes, faults: "stop $running at $event", inRecovery: true},
 	{column: refused, of: writes, faults: refusedAgain},
 
@@ -162,7 +168,7 @@ var recipes = []recipe{
 	{column: late, level: usual, of: commits, faults: "delay $me $event by $commit; crash $me after $event"},
 	{
 		column: down, level: usual, of: writes | commits | reads, faults: "down $me at $event for $time unavailable",
-		lasts: engine.UsualOutage, short: shortOutage, settable: true, handlers: true, inRecovery: true,
+		lasts: engine.UsualOutage, short: shortOutage, settable: true, handlers: true, inRecovery: true, prolongs: true,
 	},
 	{
 		column: slow, level: usual, of: writes | commits | reads, faults: "delay $me $event by $time",
@@ -308,6 +314,13 @@ var recipes = []recipe{
 
 	{column: killed, level: single, of: commits, faults: killedAfter, after: commitDespiteRefusal},
 	{column: killed, level: single, of: commits, faults: killedAndReplaced, lasts: 70 * time.Second, short: 8 * time.Second, after: commitOfLatecomer, alone: true},
+
+	{column: refused, level: single, of: writes, faults: poisoned, lasts: engine.UsualOutage, fits: target.mayBePoisoned, prolongs: true},
+	// A group without offsets that starts at the end skips these records after its restart.
+	{
+		column: killed, level: single, of: writes | commits, faults: "crash $me before $cause",
+		input: schedule.NewGroup, fits: target.firstOfProgram, at: first,
+	},
 }
 
 // byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -17,29 +16,14 @@ import (
 type Records struct {
 	// Numbers count from 0, in the order of the input. The most different record is first.
 	Numbers []int
-	// Differ says that they have different values beside their IDs.
-	Differ bool
+	// InOutage says that they also meet an outage, because they have different values beside their IDs.
+	InOutage bool
 	// Timed says that the results may depend on the time, so the input must have no long pauses.
 	Timed bool
 }
 
-const (
-	// recordsPerRun is how many records share a simulated run.
-	recordsPerRun = 40
-	// recordsInOutage is how many records of an input also meet an outage.
-	recordsInOutage = 6
-	// A run for one record costs 1, or restartCost if the program exits. So a real program gets 60 such runs, or 20 if it exits
-	// at each error.
-	restartCost, realBudget, simulatedBudget = 3, 60, 180
-)
-
-// recordTrials bounds the runs that are for one record.
-type recordTrials struct {
-	waiting []*Trial
-	spent   int
-	// unrefused has the planned refusals that have not counted yet.
-	unrefused map[refusal]bool
-}
+// recordsPerRun is how many records share a simulated run.
+const recordsPerRun = 40
 
 // refusal is a write of a record, in the input of a seed.
 type refusal struct {
@@ -84,7 +68,7 @@ func (p *Plan) recordWrites(h *model.History, in *run) (all []*recordWrite) {
 			turn := turns[[2]string{s.row, id}]
 			turns[[2]string{s.row, id}]++
 			repeatsOlder := turn > 0 && len(s.ids) > 1 // as an object that grows
-			if turn < len(situation.Turns) && !repeatsOlder {
+			if !repeatsOlder {
 				w := writeOf(s, turn)
 				w.records[rows.Number(id)-firstID] = true
 				w.batched = w.batched || len(s.ids) > 1
@@ -104,22 +88,17 @@ func (s *step) writesInput() bool {
 func (p *Plan) planRecords(from *Trial, h *model.History, in *run, of Records) {
 	all := p.recordWrites(h, in)
 	for i := range recipes {
-		r, numbers := &recipes[i], of.Numbers
-		if r.of != eachRecord || !p.Shard.Has(i) {
+		r := &recipes[i]
+		lacksOutages := !of.InOutage || of.Timed || p.waits()
+		if r.of != eachRecord || !p.Shard.Has(i) || r.lasts > 0 && lacksOutages {
 			continue
 		}
-		if r.lasts > 0 {
-			if !of.Differ || of.Timed || p.waits() {
-				continue
-			}
-			numbers = numbers[:min(len(numbers), recordsInOutage)]
-		}
-		shares := r.lasts == 0 && !p.RealTime && !of.Timed && p.MaxFaults == 0
+		shares := !p.RealTime && !of.Timed && p.MaxFaults == 0
 		size := 1
 		if shares {
 			size = recordsPerRun
 		}
-		for some := range slices.Chunk(numbers, size) {
+		for some := range slices.Chunk(of.Numbers, size) {
 			for _, w := range all {
 				g := goal{row: p.row(w.first.row), recipe: r, from: from, rank: [2]int{errorPath + 1, i}, write: w}
 				faults, named := target{w.first, p, in}.faultsForRecords(r, w, some)
@@ -131,7 +110,6 @@ func (p *Plan) planRecords(from *Trial, h *model.History, in *run, of Records) {
 			}
 		}
 	}
-	p.releaseRecordTrials()
 }
 
 // faultsForRecords returns the fault of a recipe for each of some records that has a write. named reports whether a schedule can
@@ -158,36 +136,13 @@ func (p *Plan) expectRefusals(g goal) {
 		return
 	}
 	for _, f := range g.faults {
-		p.records.unrefused[refusal{g.from.Schedule.Seed, f.At}] = true
+		p.unrefused[refusal{g.from.Schedule.Seed, f.At}] = true
 	}
 }
 
-// addRecordTrial plans a run. If it counts against the budget, it waits for its turn.
 func (p *Plan) addRecordTrial(g goal) {
-	t := p.trialFor(g)
-	if t == nil {
-		return
-	}
-	if p.budgets(g) {
-		p.records.waiting = append(p.records.waiting, t)
-	} else {
+	if t := p.trialFor(g); t != nil {
 		p.queue = append(p.queue, t)
-	}
-}
-
-func (p *Plan) budgets(g goal) bool {
-	return p.RealTime || len(g.faults) == 1 && g.recipe.column == refused
-}
-
-// releaseRecordTrials lets as many trials begin as the budget allows if each of them ends the program.
-func (p *Plan) releaseRecordTrials() {
-	all, budget := &p.records, simulatedBudget
-	if p.RealTime {
-		budget = realBudget
-	}
-	for len(all.waiting) > 0 && all.spent+restartCost <= budget {
-		p.queue, all.waiting = append(p.queue, all.waiting[0]), all.waiting[1:]
-		all.spent += restartCost
 	}
 }
 
@@ -198,35 +153,23 @@ func (p *Plan) enterRecords(t *Trial, in *run, o Outcome) (met []Cell) {
 		g.row.cells[g.recipe.column].Add(t.Schedule, o.Broken, o.Unclaimed, o.Unknown)
 		met = []Cell{g.cell()}
 	}
-	if p.budgets(g) {
-		p.records.spent += max(in.exits()*restartCost, 1) - restartCost
-	}
 	for _, f := range g.faults {
 		i := slices.IndexFunc(in.strikes, func(s schedule.Strike) bool { return s.Fault == f })
 		alone := len(g.faults) == 1
 		counts := i >= 0 && (alone || !in.hidden(in.strikes[i], g.write))
 		hasNoSuchWrite := i < 0 && alone && !g.write.records[f.At.Record]
 		switch {
-		case g.recipe.column != refused:
 		case counts, hasNoSuchWrite:
-			delete(p.records.unrefused, refusal{t.Schedule.Seed, f.At})
+			if g.recipe.column == refused {
+				delete(p.unrefused, refusal{t.Schedule.Seed, f.At})
+			}
 		case !alone && len(o.Broken) == 0:
 			again := g
 			again.faults = []schedule.Fault{f}
 			p.addRecordTrial(again)
 		}
 	}
-	p.releaseRecordTrials()
 	return met
-}
-
-func (r *run) exits() (n int) {
-	for i := range r.events {
-		if r.events[i].Kind == model.Exit {
-			n++
-		}
-	}
-	return n
 }
 
 // hidden reports whether other records may have hidden that a program ignores a refusal. Either they shared its request, or their own
@@ -254,18 +197,8 @@ func (r *run) hidden(strike schedule.Strike, w *recordWrite) bool {
 // countRecordsMissingRefusal returns how many of the planned records have a write that has met no refusal.
 func (p *Plan) countRecordsMissingRefusal() int {
 	records := make(map[[2]uint64]bool)
-	for r := range p.records.unrefused {
+	for r := range p.unrefused {
 		records[[2]uint64{r.seed, uint64(r.at.Record)}] = true
 	}
 	return len(records)
-}
-
-// countRecordOutagesOverBudget returns how many of the planned outages for single records the budget has left out.
-func (p *Plan) countRecordOutagesOverBudget() (n int) {
-	for _, t := range p.records.waiting {
-		if t.goals[0].recipe.lasts > 0 {
-			n++
-		}
-	}
-	return n
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-func TestRestartsBoundTheSamples(t *testing.T) {
+func TestEachSampleGetsItsRefusal(t *testing.T) {
 	const samples = 50
-	for exits, want := range map[bool]int{false: samples, true: 20} {
+	for _, exits := range []bool{false, true} {
 		p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true})
 		p.Learn(schedule.Schedule{World: "program"}, inserts())
 		p.queue = nil
@@ -23,7 +23,7 @@ func TestRestartsBoundTheSamples(t *testing.T) {
 			p.addRecordTrial(g)
 		}
 		runs := 0
-		for p.releaseRecordTrials(); p.Left() > 0; runs++ {
+		for ; p.Left() > 0; runs++ {
 			trial, run := p.Next(nil, 1)[0], newScript()
 			run.strike(model.Fault, trial.Schedule.Faults[0])
 			if exits {
@@ -31,22 +31,8 @@ func TestRestartsBoundTheSamples(t *testing.T) {
 			}
 			p.Done(trial, Outcome{History: &run.History})
 		}
-		if runs != want || p.countRecordsMissingRefusal() != samples-want {
+		if runs != samples || p.countRecordsMissingRefusal() != 0 {
 			t.Errorf("exits %v: %d runs, and %d samples are left", exits, runs, p.countRecordsMissingRefusal())
 		}
-	}
-}
-
-func TestOutagesOverBudgetAreCounted(t *testing.T) {
-	p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true})
-	p.Learn(schedule.Schedule{World: "program"}, inserts())
-	r := &recipes[slices.IndexFunc(recipes, func(r recipe) bool { return r.of == eachRecord && r.lasts > 0 })]
-	for n := range 23 {
-		outage := schedule.Fault{Verb: "down", At: schedule.Point{Proc: "program", ForRecord: true, Record: n}}
-		p.addRecordTrial(goal{row: p.rows[0], recipe: r, from: new(Trial), faults: []schedule.Fault{outage}})
-	}
-	p.releaseRecordTrials()
-	if got := p.countRecordOutagesOverBudget(); got != 3 {
-		t.Errorf("%d outages are over the budget, want 3", got)
 	}
 }

@@ -112,7 +112,7 @@ func (p *Plan) Table() *cover.Table {
 			open[g.row.cells[g.recipe.column]] = true
 		}
 	}
-	t := &cover.Table{Left: p.Left(), Crashes: p.states.summary(len(p.Procs) > 0 && p.prefix(p.Procs[0]) == "")}
+	t := &cover.Table{Left: p.Left(), CoreLeft: p.CoreLeft(), Crashes: p.states.summary(len(p.Procs) > 0 && p.prefix(p.Procs[0]) == "")}
 	t.Writes = p.met.summary(p.Verbs)
 	for _, r := range p.rows {
 		line := cover.Row{Name: r.name}

@@ -22,7 +22,7 @@ func (p *Plan) roundOfInput(input string, usual int) int {
 // showsOtherFlushes reports whether the main faults are aimed at an input too. Other code may write a batch that is full. And real
 // processes usually get all records at once, so that they flush only once.
 func (p *Plan) showsOtherFlushes(input string) bool {
-	return p.flushesEarly(input) || input == schedule.Steady && p.RealTime && p.Timing.Period > 0
+	return p.flushesEarly(input) || input == schedule.Steady && p.RealTime && p.Timing.FlushPeriod() > 0
 }
 
 // flushesEarly reports whether an input fills the first batch before its timer is due.

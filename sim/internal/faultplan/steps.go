@@ -111,6 +111,7 @@ type run struct {
 // read finds the requests of a trial's run.
 func (p *Plan) read(t *Trial, h *model.History) *run {
 	r, healed := &run{events: h.Events(), strikes: strikes(h)}, false
+	p.namer.hasFaults = len(r.strikes) > 0
 	processes := make(map[model.Incarnation]*process)
 	for i := range r.events {
 		e := &r.events[i]

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 const (
@@ -26,6 +27,10 @@ func (o Options) atMost(d time.Duration) time.Duration { return min(d, cmp.Or(o.
 // timeOf returns for how long the fault of a recipe lasts. On the real clock, only a long trial has the full time.
 func (o Options) timeOf(r *recipe, long bool) time.Duration {
 	switch {
+	case r.faults == poisoned && o.ForbidsPoison: // a program may count its tries across restarts
+		return schedule.QuietTime
+	case r.faults == poisoned: // it is no outage
+		return r.lasts
 	case o.waits() && !long && r.short > 0:
 		return o.atMost(r.short)
 	case r.settable && r.of != starts && !r.atMidnight:
@@ -85,7 +90,7 @@ func (p *Plan) BeginLong(workers int) (trials int, takes time.Duration) {
 	served := make(map[string]bool)
 	for _, t := range p.long {
 		switch g := t.goals[0]; {
-		case g.recipe.onRequest != "":
+		case g.recipe.onRequest != "" || g.core:
 			begin(t)
 		case g.recipe.settable && !served[g.row.server]:
 			served[g.row.server] = true

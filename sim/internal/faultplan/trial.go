@@ -18,6 +18,7 @@ type aiming struct {
 	turn int
 	rank [2]int
 	long bool
+	core bool
 	// input replaces that of the run, unless it is "".
 	input string
 }
@@ -113,7 +114,7 @@ func (p *Plan) trial(a aiming, s *step) *Trial {
 		input = p.steady()
 	}
 	g := goal{
-		row: a.row, recipe: r, from: a.from, turn: a.turn, rank: a.rank, long: a.long,
+		row: a.row, recipe: r, from: a.from, turn: a.turn, rank: a.rank, long: a.long, core: a.core,
 		faults: at.faults(r, a.long), input: input, at: at.point(),
 	}
 	if r.atMidnight {

@@ -86,7 +86,7 @@ func Rarity(s schedule.Schedule) []int {
 	rarest := -1
 	for _, f := range s.Faults {
 		kind := f.Verb
-		if finals := schedule.Finals(f.At); kind == "error" && (f.Rejects() || slices.Contains(finals[:], f.Action.Code)) {
+		if finals := schedule.Finals(f.At); f.Rejects() || kind == "error" && slices.Contains(finals[:], f.Action.Code) {
 			kind = "final"
 		}
 		rarest = max(rarest, slices.Index(byLikelihood, kind))

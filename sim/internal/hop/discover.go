@@ -64,7 +64,7 @@ func (h Hop) discoverAsStated(name string, play simulate.BaselinePlayer) (Found,
 			return f, withFuture(withLastRun(err, runs.last), runs, f)
 		}
 	}
-	if f.Behaviour.Future, err = findFuture(runs, f); err != nil {
+	if f.Behaviour.FutureWarning, err = findFuture(runs, f); err != nil {
 		return f, err
 	}
 	return withProperties(f), nil
@@ -81,7 +81,7 @@ func (h Hop) beforeAnyRun(name string) (Found, error) {
 		return Found{}, err
 	}
 	stated := props.Delivery{
-		Claims: claims.Names(h.Claims), Rules: ruleNames(h.Rules), Strict: h.Strict, Sinks: h.Sinks, Filters: h.Filters,
+		Claims: claims.Names(h.Claims), Rules: ruleNames(h.Rules), Sinks: h.Sinks, Filters: h.Filters,
 		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), MayWait: h.timing.MayWait(),
 	}
 	return Found{Hop: h, World: h.world(name), Behaviour: claims.Behaviour{Delivery: stated, Timing: h.timing}}, nil

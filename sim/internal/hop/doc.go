@@ -13,7 +13,7 @@
 //	how the program is started                      program.go, health.go for its liveness probe, fakes.go for its servers
 //	which records it gets                           input.go, samples.go, generator.go, flood.go, with.go for unusual ones
 //	how their IDs are found in its output           ids.go
-//	what exists before it starts                    first_data.go
+//	what exists before it starts                    first_data.go, and missing_rows.go if that is too little
 //	input by HTTP requests                          producer.go, requests.go, sequences.go
 //	which topics and groups it has                  topics.go, reading.go, groups.go for a new group at each start
 //	when it is done with its input                  drained.go by its commits, rest.go without commits

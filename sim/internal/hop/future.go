@@ -10,7 +10,6 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
-	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/dates"
 	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
@@ -85,40 +84,33 @@ func datesToTry(all []dates.Date) []dates.Date {
 }
 
 // findFuture runs the program at the dates of its input, and compares its sinks with those of the baseline. Writes that happen
-// only then would get no faults. The result is a warning if the user has set Hop.Date, a doubt if records only go to another sink,
-// and else an error.
-func findFuture(runs *discoveryRuns, f Found) (future claims.FutureInput, _ error) {
+// only then would get no faults. That is an error, unless the user has set Hop.Date.
+func findFuture(runs *discoveryRuns, f Found) (warning string, _ error) {
 	all := futureDates(runs, f)
 	if len(all) > 0 && all[0].Sure {
-		future.Warning = aboutFuture(f.World, all[0], "")
+		warning = aboutFuture(f.World, all[0], "")
 	}
 	for _, d := range datesToTry(all) {
 		w := runs.paces.At(simulate.UsualPace)
 		w.Hop.StartsLaterBy = justAfter(d).Sub(w.Begins())
 		then, err := runs.play(w, simulate.UsualPace)
 		if then == nil || err != nil {
-			return future, err
+			return warning, err
 		}
 		b := f.Behaviour
 		gained := grownSink(fullestSinks(b.Delivery, b.Baseline...), fullestSinks(b.Delivery, then))
-		lost := grownSink(fullestSinks(b.Delivery, then), fullestSinks(b.Delivery, b.Baseline[0]))
 		if gained == "" { // no sink has more records at that date
 			continue
 		}
-		future.Warning = aboutFuture(f.World, d,
+		warning = aboutFuture(f.World, d,
 			fmt.Sprintf(" After that time the program writes more records to %s, and those writes get no faults now.", gained))
-		switch {
-		case !f.Hop.Date.IsZero(): // the user has chosen the date, so the warning is enough
-		case lost == "" || f.Hop.Strict:
-			return future, message.Errorf("%w: %s\nIf the input is meant to lie in the future, set %s to an earlier date",
-				verdict.ErrNotTested, future.Warning, message.DateField)
-		default: // either way may be the one that matters, as with a coupon that expires
-			future.Doubt = fmt.Sprintf("the input lies in the future, and at its own time it goes to %s instead of %s. Choose by %s",
-				gained, lost, message.DateField)
+		if f.Hop.Date.IsZero() {
+			return warning, message.Errorf("%w: %s\nIf the input is meant to lie in the future, set %s to an earlier date",
+				verdict.ErrNotTested, warning, message.DateField)
 		}
 		break
 	}
-	return future, nil
+	return warning, nil
 }
 
 // digits are removed from the names of sinks, because they may be a date, as in a folder for each day.

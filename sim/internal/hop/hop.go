@@ -97,7 +97,6 @@ func (h Hop) withDefaults() Hop {
 		h.Replicas = 2
 		h.anyReplicas = true
 	}
-	h.Strict = h.Strict || len(h.Rules) > 0
 	if len(h.Claims) == 0 && (len(h.Rules) == 0 || h.claimsForPrograms()) {
 		h.Claims = []claims.Claim{claims.AtLeastOnce}
 		h.unclaimed = true

@@ -27,6 +27,9 @@ import (
 func (h Hop) DiscoverWith(name string, play simulate.BaselinePlayer) (Found, error) {
 	last := lastBaseline{run: play}
 	quick, quickErr := h.discoverWindows(name, last.play)
+	if err := h.explainMissingRows(quick.Behaviour.Baseline, quickErr); err != nil {
+		return quick, err
+	}
 	if !h.canBeProbed(last, quick.Behaviour, quickErr) {
 		return quick, quickErr
 	}
@@ -57,7 +60,7 @@ func probeTiming(quick Found, untestable bool, last lastBaseline) (probe.Result,
 	h := quick.Hop
 	topic := quick.Behaviour.Topic
 	return probe.Find(probe.Program{
-		Topic: topic, FirstRun: last.history, Untestable: untestable, Strict: h.Strict, Rest: h.Rest,
+		Topic: topic, FirstRun: last.history, Untestable: untestable, Rest: h.Rest,
 		IgnoreCommits: h.Rest > 0 || h.Relay != nil || len(last.world.Groups) == 0, MaySkipRecords: h.Filters,
 		Play: func(p *probe.Probe) (*model.History, error) {
 			return last.run(h.probeWorld(last.world, topic, p), simulate.ProbePace)

@@ -3,7 +3,6 @@ package hop
 import (
 	"errors"
 	"fmt"
-	"math"
 
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/message"
@@ -72,10 +71,6 @@ func omittedByProbes(found probe.Result) (all []cover.Omission) {
 			o.Why = fmt.Sprintf("none within %d records", probe.LargestBatch)
 		}
 		all = append(all, o)
-	}
-	if found.GaveUpAfter > 0 {
-		what := fmt.Sprintf("work by a timer of more than %.0fm", math.Floor(found.GaveUpAfter.Minutes()))
-		all = append(all, cover.Omission{What: what, Kind: cover.NeedsSetting, Why: "--strict"})
 	}
 	return all
 }

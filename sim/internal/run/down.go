@@ -42,7 +42,7 @@ type backOff struct {
 	followed int // events
 }
 
-// backsOff returns until when a client may still sleep after an outage that the user has made longer.
+// backsOff returns until when a client may still sleep after an outage that is longer than usual.
 func (r *run) backsOff() time.Duration {
 	if r.world.Outage <= engine.UsualOutage {
 		return 0

@@ -2,8 +2,10 @@ package run
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -15,6 +17,25 @@ func (r *run) fill() {
 	if r.world.First != nil {
 		r.withStores(func(ctx context.Context, stores engine.Audit) error { return stores.Fill(ctx, r.savers()) })
 	}
+	if r.world.HasOffsets {
+		r.withStores(r.commitBeginning)
+	}
+}
+
+// commitBeginning commits the offset 0 of each partition, as if the groups had worked before.
+func (r *run) commitBeginning(ctx context.Context, stores engine.Audit) error {
+	begin := make(kadm.Offsets)
+	for _, t := range r.world.Topics {
+		for p := range t.Partitions {
+			begin.AddOffset(t.Name, p, 0, -1)
+		}
+	}
+	for _, group := range r.world.Groups {
+		if err := kadm.NewClient(stores.Client).CommitAllOffsets(ctx, group, begin); err != nil {
+			return fmt.Errorf("committing the first offsets of group %s: %w", group, err)
+		}
+	}
+	return nil
 }
 
 // keep returns what later runs begin with: what this run has left, if a database has kept its part, and else the same as this run.

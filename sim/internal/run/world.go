@@ -65,7 +65,9 @@ type World struct {
 	ClosesIdle bool
 	// IsMostlyIdle makes heartbeats and empty fetches cheap, and leaves most of them out of the history.
 	IsMostlyIdle bool
-	// Outage is for how long the user wants outages to last, or 0.
+	// HasOffsets says that the groups begin with the offset 0 in each partition.
+	HasOffsets bool
+	// Outage is for how long an unusual outage lasts, or 0.
 	Outage time.Duration
 	// WaitsForProgress makes Liveness begin again whenever the programs make progress.
 	WaitsForProgress bool

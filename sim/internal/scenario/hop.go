@@ -129,8 +129,8 @@ func (w World) NewTally() *claims.Tally {
 // SetupWarnings say how a simulation differs from production: in the versions of clients, in its date, and by its input.
 func (w World) SetupWarnings() []string {
 	all, _ := shipped.Warnings()
-	if judge := w.Hop.Judge; judge != nil && judge.Future.Warning != "" {
-		all = append(all, judge.Future.Warning)
+	if judge := w.Hop.Judge; judge != nil && judge.FutureWarning != "" {
+		all = append(all, judge.FutureWarning)
 	}
 	if judge := w.Hop.Judge; judge != nil && judge.LaterRecords != nil {
 		all = append(all, claims.LaterWarning(judge.LaterRecords))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -128,7 +129,7 @@ func (w World) InputFor(s schedule.Schedule) (func(*rand.Rand) []Input, error) {
 	if err := w.checkRecords(s); err != nil {
 		return nil, err
 	}
-	hasUsualTimes := s.InputPauses() == 0 && s.Period == w.Hop.InputTiming.Period && s.Batch == w.Hop.InputTiming.Batch
+	hasUsualTimes := s.InputPauses() == 0 && policy.TimingOf(s).FlushPeriod() == w.Hop.InputTiming.FlushPeriod() && s.Batch == w.Hop.InputTiming.Batch
 	switch hopInput := w.Hop.Input; {
 	case s.Input == "" && len(s.Records) == 0 && (hopInput == nil || hasUsualTimes):
 		return w.Input, nil

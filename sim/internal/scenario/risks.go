@@ -43,13 +43,15 @@ const (
 //	partial-batch   a program that flushes only by size leaves its last records waiting
 //	recovery        a fault for a process that has restarted or taken over
 //	late-response   a write or a commit succeeds, but its response is delayed
+//	new-group       a group has no offsets yet, so it may start at the end
+//	poison          a server refuses one record each time that it comes
 //
 // Without can also name the untested cells in a row of the fault table: see [cover.UntestedRisk].
 func Risks() []string {
 	return append(schedule.VerbNames(), RejectionRisk, schedule.Bursts, schedule.Backlog, schedule.Flood,
 		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial, FencingRisk, schedule.Quiet, schedule.Gaps,
 		schedule.Hangs, schedule.Throttled, schedule.Unauthorized, model.InputTombstones, StartRisk, EachRecordRisk, schedule.Lull,
-		MidnightRisk, schedule.PartialBatch, RecoveryRisk, LateResponseRisk)
+		MidnightRisk, schedule.PartialBatch, RecoveryRisk, LateResponseRisk, schedule.NewGroup, schedule.Poison)
 }
 
 // CheckRisks returns an error if Without names an unknown risk, or leaves no fault.

@@ -20,7 +20,7 @@ import (
 // run, it calls [Backend.Judge]. runHop starts all this.
 
 // Capabilities are those of a [Backend].
-var Capabilities = policy.Capabilities{ExactReplay: true, SimulatedBaseline: true, StrictFlagName: "Hop.Strict"}
+var Capabilities = policy.Capabilities{ExactReplay: true, SimulatedBaseline: true}
 
 // policyPaces are the paces at which package policy asks for baseline runs, the usual one first. Each has the number of its
 // input.Pace.

@@ -52,7 +52,7 @@ func PacesFor(w scenario.World, s schedule.Schedule) (p *Paces, name string, err
 	draw, err := w.InputFor(s)
 	p.World.Hop.InputTiming = policy.TimingOf(s)
 	p.World.Input = func(*rand.Rand) []scenario.Input { return draw(scenario.TrafficRand(s.Seed)) } // also in a run with another seed
-	return p, fmt.Sprint(s.Seed, s.Only, s.Input, s.Records, s.Period, s.Batch), err
+	return p, fmt.Sprint(s.Seed, s.Only, s.Input, s.Records, s.Period, s.Batch, s.OnlyCommits), err
 }
 
 // At returns the world of a baseline run at a pace. It has no judge and no rules.

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -36,7 +37,7 @@ func worldForRun(w scenario.World, s schedule.Schedule) run.World {
 		// The servers, and what they hold at first.
 		Brokers: w.Brokers, BrokerConfigs: w.BrokerConfigs, NewPartitions: w.Hop.Partitions,
 		Objects: objects(w), Outside: w.Outside, Tables: tablesOf, Services: w.Services,
-		Setup: w.Hop.IsSetupRun(), First: w.First,
+		Setup: w.Hop.IsSetupRun(), First: w.First, HasOffsets: slices.Contains(w.Without, schedule.NewGroup),
 
 		// How the history names records and rows.
 		Identify: w.Identify, Describe: w.Describe, Classify: w.Classify, Rows: w.Rows,
@@ -47,14 +48,16 @@ func worldForRun(w scenario.World, s schedule.Schedule) run.World {
 
 		// For how long faults may strike, and what else the program meets.
 		Safety: timing.FaultWindow(w.Safety) + s.Idle() + s.InputPauses(),
-		Outage: w.Hop.Outage, Probe: w.Hop.Probe, Health: w.Hop.Health, ClosesIdle: s.Idle() > 0,
+		Outage: longOutage(w, s), Probe: w.Hop.Probe, Health: w.Hop.Health, ClosesIdle: s.Idle() > 0,
 
 		// When the run ends.
 		Liveness: w.Hop.ExtendWait(w.Liveness), WaitsForProgress: w.IsHop(), PerRecord: w.Hop.TimePerRecord,
 		Drained: w.Drained, Rest: waits.Rest, EndWait: waits.EndWait, EndWaitAfterFaults: w.Hop.EndWaitAfterFaults,
 	}
-	// The shortcut for idle time changes the digest. So only slow sinks and probes get it, and saved schedules of others stay valid.
-	r.IsMostlyIdle = timing.Period > 0 || w.Hop.Probe != nil
+	// The shortcut for idle time changes the digest. So only slow sinks, probes and prolonged faults get it, and saved schedules of
+	// others stay valid.
+	isProlonged := func(f schedule.Fault) bool { return f.Action.Do == schedule.Down && f.Action.For == schedule.QuietTime }
+	r.IsMostlyIdle = timing.Period > 0 || w.Hop.Probe != nil || slices.ContainsFunc(s.Faults, isProlonged)
 	if timing.IsSlow() { // the request at which a fault strikes may come only after the last commit
 		r.Quiet = max(engine.Quiet, waits.EndWait)
 	}
@@ -71,6 +74,17 @@ func worldForRun(w scenario.World, s schedule.Schedule) run.World {
 		})
 	}
 	return r
+}
+
+// longOutage returns for how long a server of a hop is down if that is longer than usual, or else 0.
+func longOutage(w scenario.World, s schedule.Schedule) time.Duration {
+	long := w.Hop.Outage
+	for _, f := range s.Faults {
+		if w.IsHop() && f.Action.Do == schedule.Down && f.Action.For > policy.TimingOf(s).Outage(engine.UsualOutage) {
+			long = max(long, f.Action.For)
+		}
+	}
+	return long
 }
 
 // trafficForRun draws the records and requests of s, and converts them to the types of package engine. Lookup records come first.

@@ -32,9 +32,9 @@ func TestChecked(t *testing.T) {
 	case "canary by option":
 		sim.Check(t, w, func(c *sim.Campaign) { c.World.Properties = append(c.World.Properties, always("canary")) })
 		return
-	case "explored", "explored strictly":
+	case "explored":
 		h := parking(false, "notes")
-		h.Records, h.Strict = 1, os.Getenv(checked) != "explored"
+		h.Records = 1
 		w = worldOfHop(t, h)
 		w.Verbs = []string{"error"}
 		sim.Explore(t, w, 1)
@@ -158,10 +158,8 @@ func TestReplayHasTheOptions(t *testing.T) {
 }
 
 func TestExploreAsks(t *testing.T) {
-	for world, end := range map[string]string{"explored": "--- PASS", "explored strictly": "not tested"} {
-		out, _ := check(t, t.TempDir(), world)
-		has(t, out, "Is topic notes a dead-letter topic?", end)
-	}
+	out, _ := check(t, t.TempDir(), "explored")
+	has(t, out, "Is topic notes a dead-letter topic?", "not tested")
 }
 
 func TestCheckCanary(t *testing.T) {

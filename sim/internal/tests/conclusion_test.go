@@ -148,21 +148,19 @@ func TestSettingErrors(t *testing.T) {
 
 // TestDoubtIsNotHeld has a correct program, and a runner that has seen a loss which it cannot explain.
 func TestDoubtIsNotHeld(t *testing.T) {
-	for strict, want := range map[bool]sim.Status{true: sim.NotTested, false: sim.Held} {
-		w := worldOf(t, sim.Hop{Run: EachParcel((*Job).Label), Strict: strict})
-		r, err := sim.Campaign{World: w, Replay: new(savedFault(w, "saved", afterCommit))}.RunOn(sim.Runner{
-			Exact: true,
-			Play: func(one []schedule.Schedule) ([]*sim.Result, error) {
-				res, err := sim.Run(t, w, one[0])
-				return []*sim.Result{res}, err
-			},
-			Doubts: func() []props.Broken { return []props.Broken{{Property: "lost/orders", Witness: "they share a file"}} },
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if end := r.Conclusion; end.Status != want || end.Answers[0].Verdict != "unknown" || !strings.Contains(fmt.Sprint(end.Reason, end.Warnings), "share a file") {
-			t.Errorf("strict %t: %+v", strict, end)
-		}
+	w := worldOf(t, sim.Hop{Run: EachParcel((*Job).Label)})
+	r, err := sim.Campaign{World: w, Replay: new(savedFault(w, "saved", afterCommit))}.RunOn(sim.Runner{
+		Exact: true,
+		Play: func(one []schedule.Schedule) ([]*sim.Result, error) {
+			res, err := sim.Run(t, w, one[0])
+			return []*sim.Result{res}, err
+		},
+		Doubts: func() []props.Broken { return []props.Broken{{Property: "lost/orders", Witness: "they share a file"}} },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if end := r.Conclusion; end.Status != sim.NotTested || end.Answers[0].Verdict != "unknown" || !strings.Contains(fmt.Sprint(end.Reason, end.Warnings), "share a file") {
+		t.Errorf("%+v", end)
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 // TestLossOnlyInTheBaseline has a program that drops a second result in a backlog. The one run of the test has no backlog.
 func TestLossOnlyInTheBaseline(t *testing.T) {
-	w, err := small(sim.Hop{Strict: true, Run: Polling(func(j *Job) {
+	w, err := small(sim.Hop{Run: Polling(func(j *Job) {
 		for i, p := range j.Parcels {
 			if j.Put("done/"+p.ID, p.ID); i != 4 {
 				j.Send("notices", p.Depot, "%s", p.ID)

@@ -109,9 +109,8 @@ func TestQuestions(t *testing.T) {
 			if len(res.Broken) > 0 || len(open) != 1 || open[0].Asks != c.asks || open[0].Blocks != (c.faults == "") {
 				t.Fatalf("want only the question %q, got %v and %+v", c.asks, res.Broken, open)
 			}
-			fails := open[0].Blocks || strings.HasPrefix(name, "log line") || name == "parked at a server" || name == "sum and dead letter"
-			if undecided := sim.Undecided(res.History); (undecided != "") != fails {
-				t.Errorf("without Strict, the history is undecided because %q", undecided)
+			if sim.Undecided(res.History) == "" {
+				t.Error("the history passes although its question is open")
 			}
 			for want, answer := range map[string][]props.Correction{c.yes: open[0].Yes, c.no: open[0].No} {
 				_, _, res := runUnder(t, pasted(c.hop, answer...), c.faults)
@@ -226,7 +225,6 @@ func TestNoQuestion(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			effort.WholeOnly(t, "a_usual_name_for_dead_letters")
-			c.hop.Strict = true
 			if _, _, res := runUnder(t, c.hop, c.faults); len(res.Broken) > 0 || sim.Undecided(res.History) != "" {
 				t.Errorf("it breaks %v, and is undecided because %q", res.Broken, sim.Undecided(res.History))
 			}
@@ -247,13 +245,13 @@ func conclude(t *testing.T, h sim.Hop) (*sim.Conclusion, int) {
 	return report.Conclusion, report.Schedules
 }
 
-// TestQuestionEndsTheTest wants a warning, a failure of a strict test, and a failure at once without faults.
+// TestQuestionEndsTheTest wants no pass, and an end at once if the question arises without faults.
 func TestQuestionEndsTheTest(t *testing.T) {
 	effort.WholeOnly(t)
 	const asks = "Is topic parked a dead-letter topic?"
 	end, _ := conclude(t, sim.Hop{Run: EachParcel(orDeadLetter)})
-	if end.Status != sim.Held || end.Answers[0].Verdict != "unknown" || len(end.Warnings) != 1 || !strings.HasSuffix(end.Warnings[0], asks) {
-		t.Errorf("without Strict, the conclusion is %+v", end)
+	if end.Status != sim.NotTested || end.Answers[0].Verdict != "unknown" || !strings.HasSuffix(end.Reason, asks) {
+		t.Errorf("the conclusion is %+v", end)
 	}
 	text := sim.QuestionLines(end.Questions, nil)
 	for _, want := range []string{
@@ -264,9 +262,6 @@ func TestQuestionEndsTheTest(t *testing.T) {
 			t.Errorf("the question lacks %q:%s", want, text)
 		}
 	}
-	if end, _ = conclude(t, sim.Hop{Strict: true, Run: EachParcel(orDeadLetter)}); end.Status != sim.NotTested || !strings.HasSuffix(end.Reason, asks) {
-		t.Errorf("with Strict, the conclusion is %+v", end)
-	}
 	if end, runs := conclude(t, sim.Hop{Run: EachParcel(heavyOnly)}); end.Status != sim.NotTested || runs != 1 || len(end.Questions) != 1 {
 		t.Errorf("after %d schedules, the conclusion about a filter is %+v", runs, end)
 	}
@@ -274,7 +269,7 @@ func TestQuestionEndsTheTest(t *testing.T) {
 
 // TestUncomparedCell has a sum beside a dead letter. It raises no question, but its run has not held either.
 func TestUncomparedCell(t *testing.T) {
-	w, err := small(sim.Hop{Strict: true, Run: EachParcel(func(j *Job, p Parcel) {
+	w, err := small(sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 		if j.Failed(func() { addUp(true)(j, p) }) {
 			j.Send("orders.dlq", p.Depot, "%s", p.ID)
 		}
@@ -285,17 +280,6 @@ func TestUncomparedCell(t *testing.T) {
 	r, err := sim.Campaign{World: w, Seed: 1, Schedules: 16}.Run(t)
 	if err != nil || r.Conclusion.Status != sim.Held || !strings.Contains(r.Table.String(), "unknown") {
 		t.Errorf("%v, %+v", err, r)
-	}
-}
-
-func TestAnnotate(t *testing.T) {
-	var out strings.Builder
-	t.Setenv("GITHUB_ACTIONS", "")
-	sim.Annotate(&out, "elsewhere", "nothing")
-	t.Setenv("GITHUB_ACTIONS", "true")
-	sim.Annotate(&out, "live exec: a, b", "\n100% sure?\n::error::no")
-	if want := "::warning title=live exec%3A a%2C b::100%25 sure?%0A::error::no\n"; out.String() != want {
-		t.Errorf("got %q, want %q", out.String(), want)
 	}
 }
 

@@ -84,13 +84,13 @@ func TestWithRapid(t *testing.T) {
 	case "":
 		t.Skip("other tests start this one in programs of their own")
 	case "ignores an error":
-		sim.CheckHop(t, sim.Hop{Run: billSmallOrders, Generator: amounts, Strict: true})
+		sim.CheckHop(t, sim.Hop{Run: billSmallOrders, Generator: amounts})
 	case "drops":
 		sim.CheckHop(t, sim.Hop{Run: dropLargeOrders, Generator: amounts, Sinks: []sim.Sink{{Name: "topic invoices", Rows: 1}}})
 	case "right":
-		sim.CheckHop(t, sim.Hop{Run: billAndWait, Generator: amounts, Strict: true})
+		sim.CheckHop(t, sim.Hop{Run: billAndWait, Generator: amounts})
 	case "own check":
-		s := sim.SimulateHop(t, sim.Hop{Run: billAndWait, Generator: amounts, Strict: true})
+		s := sim.SimulateHop(t, sim.Hop{Run: billAndWait, Generator: amounts})
 		rapid.Check(t, func(t *rapid.T) { s.Run(t, s.Schedules().Draw(t, "schedule")) })
 	case "own check with a setting":
 		batch := 0

@@ -21,6 +21,7 @@ var refusals = map[string][]byte{
 	"internal":     Error("53100", "could not extend file: No space left on device"),
 	"invalid":      Error("23514", "new row violates check constraint"),
 	"precondition": Error("55P03", "could not obtain lock"),
+	"too-long":     Error("22001", "value too long for type character varying(255)"),
 	"throttled":    Error("57014", "canceling statement due to statement timeout"),
 }
 

@@ -15,10 +15,10 @@ import (
 )
 
 var (
-	simulation = Capabilities{ExactReplay: true, SimulatedBaseline: true, StrictFlagName: "Hop.Strict"}
+	simulation = Capabilities{ExactReplay: true, SimulatedBaseline: true}
 	staging    = Capabilities{SimulatedBaseline: true, RealClock: true}
 	realClock  = Capabilities{RealClock: true}
-	jumping    = Capabilities{StrictFlagName: "--strict"}
+	jumping    = Capabilities{}
 )
 
 var errBackend = errors.New("the backend has failed")

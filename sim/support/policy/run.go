@@ -90,8 +90,6 @@ type Capabilities struct {
 	SharedCluster bool
 	// Shortcuts are those that the backend has.
 	Shortcuts Shortcuts
-	// StrictFlagName is how the user asks for a strict test, such as "--strict".
-	StrictFlagName string
 }
 
 // Run is the result of [Backend.Play].

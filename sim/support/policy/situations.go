@@ -33,7 +33,6 @@ func (p ProgramProfile) SpecialInputShapes(c Capabilities) (inputs []string, omi
 
 // whyInputShapeOmitted says why this program cannot be tested with a flood, a quiet time or offset gaps. If it can, why is "".
 func (p ProgramProfile) whyInputShapeOmitted(situation string, c Capabilities) (kind cover.OmissionKind, why string) {
-	kind = cover.NotPossible
 	switch {
 	case c.SimulatedBaseline && !p.endsAtLastCommit():
 		why = "no commits show its progress"
@@ -42,14 +41,14 @@ func (p ProgramProfile) whyInputShapeOmitted(situation string, c Capabilities) (
 	case situation == schedule.Flood:
 		why = p.whyNoFlood(c)
 	case situation == schedule.Quiet:
-		kind, why = p.whyNoQuietTime(c)
+		why = p.whyNoQuietTime(c)
 	case situation == schedule.Gaps:
 		why = p.whyNoGaps(c)
 	}
 	if why == "" && !c.SimulatedBaseline && !p.knowsExpectedResults(situation) {
 		return cover.LivenessOnly, "run only to see if it gets stuck: its results are known only for the usual input"
 	}
-	return kind, why
+	return cover.NotPossible, why
 }
 
 func (p ProgramProfile) whyNoFlood(c Capabilities) string {
@@ -70,16 +69,14 @@ func (in InputProfile) isFloodSlow() bool {
 	return records*in.TimeBetweenWrites >= maxFloodTime || records*in.TimePerRecord >= in.StuckAfter
 }
 
-func (p ProgramProfile) whyNoQuietTime(c Capabilities) (cover.OmissionKind, string) {
+func (p ProgramProfile) whyNoQuietTime(c Capabilities) string {
 	switch {
 	case c.RealClock:
-		return cover.NotPossible, tooLongOnRealClock
-	case !p.Delivery.Strict:
-		return cover.NeedsSetting, c.StrictFlagName
+		return tooLongOnRealClock
 	case c.SimulatedBaseline && p.ComparesValues:
-		return cover.NotPossible, "its values may depend on the time"
+		return "its values may depend on the time"
 	}
-	return "", ""
+	return ""
 }
 
 func (p ProgramProfile) whyNoGaps(c Capabilities) string {

@@ -27,11 +27,10 @@ func TestSituations(t *testing.T) {
 		inputs  string
 		omitted []string // the beginning of each
 	}{
-		"a strict simulation": {simulation, func(p *ProgramProfile) { p.UniformResults = false }, "flood quiet gaps", nil},
+		"a simulation": {simulation, func(p *ProgramProfile) { p.UniformResults = false }, "flood quiet gaps", nil},
 		"a jumping clock":     {jumping, func(p *ProgramProfile) { p.Input.TimePerRecord = time.Second }, "flood quiet gaps", nil},
-		"the local stack":     {staging, func(p *ProgramProfile) { p.Delivery.Strict = false }, "flood gaps", []string{noQuiet}},
+		"the local stack":     {staging, func(*ProgramProfile) {}, "flood gaps", []string{noQuiet}},
 		"a cluster":           {cluster, func(*ProgramProfile) {}, "flood", []string{noQuiet, "gaps, not possible: it would need transactions"}},
-		"not strict":          {jumping, func(p *ProgramProfile) { p.Delivery.Strict = false }, "flood gaps", []string{"quiet, needs setting: --strict"}},
 		"reasons of the program": {
 			cluster, func(p *ProgramProfile) { p.Input.WhyNoFlood, p.Input.WhyNoGaps = "few records", "markers" }, "",
 			[]string{"flood, not possible: few records", noQuiet, "gaps, not possible: markers"},
@@ -54,7 +53,7 @@ func TestSituations(t *testing.T) {
 		"it has waited for input": {realClock, func(p *ProgramProfile) { p.Input.TimePerRecord = 50 * time.Millisecond }, "flood gaps", []string{noQuiet}},
 		"one write for each poll": {realClock, func(p *ProgramProfile) { p.Input.TimePerRecord = 120 * time.Millisecond }, "gaps", []string{slowFlood, noQuiet}},
 	} {
-		p := ProgramProfile{Delivery: props.Delivery{Strict: true}, UniformResults: true, Input: InputProfile{FloodSize: 1000, StuckAfter: 2 * time.Minute}}
+		p := ProgramProfile{UniformResults: true, Input: InputProfile{FloodSize: 1000, StuckAfter: 2 * time.Minute}}
 		c.change(&p)
 		inputs, omissions := p.SpecialInputShapes(c.mode)
 		fits := func(o cover.Omission, want string) bool {

@@ -17,6 +17,9 @@ type Timing struct {
 	// Period is the longest time for which a record waits for a kind of write, or for its commit. Step says for which.
 	Period time.Duration `json:",omitzero"`
 	Step   Step          `json:",omitzero"`
+	// OnlyCommits says that the program writes at once, and commits only minutes later. Runs wait for that commit, but their input and
+	// their outages are those of a quick program.
+	OnlyCommits bool `json:",omitzero"`
 	// Batch is at how many records of one partition the program has flushed before its period was over, or 0.
 	Batch int `json:",omitzero"`
 	// WorksLater says that a timer writes records again after their commit, as a compaction does.
@@ -38,12 +41,22 @@ const (
 )
 
 // TimingOf returns the timing for which a schedule was made. A saved schedule keeps its input, also after the program has changed.
-func TimingOf(s schedule.Schedule) Timing { return Timing{Period: s.Period, Batch: s.Batch} }
+func TimingOf(s schedule.Schedule) Timing {
+	return Timing{Period: s.Period, Batch: s.Batch, OnlyCommits: s.OnlyCommits}
+}
 
 // Stamp returns a schedule that is made for this timing.
 func (t Timing) Stamp(s schedule.Schedule) schedule.Schedule {
-	s.Period, s.Batch = t.Period, t.Batch
+	s.Period, s.Batch, s.OnlyCommits = t.Period, t.Batch, t.OnlyCommits
 	return s
+}
+
+// FlushPeriod is Period, unless the program writes at once.
+func (t Timing) FlushPeriod() time.Duration {
+	if t.OnlyCommits {
+		return 0
+	}
+	return t.Period
 }
 
 // IsSlow reports whether the program lets records wait, for a timer or for a full batch.
@@ -99,7 +112,7 @@ func (t Timing) Expectation(left time.Duration) string {
 }
 
 // InputSpan returns for how long records keep coming: three periods, so that a flush has records before it and after it.
-func (t Timing) InputSpan(usual time.Duration) time.Duration { return max(usual, 3*t.Period) }
+func (t Timing) InputSpan(usual time.Duration) time.Duration { return max(usual, 3*t.FlushPeriod()) }
 
 // Arrivals is [input.Times] for this program. A backlog still comes at once. The second half of a lull comes just after the first flush has begun.
 func (t Timing) Arrivals(shape string, records int, usualSpan time.Duration, seed uint64) []time.Duration {
@@ -115,7 +128,7 @@ func (t Timing) Arrivals(shape string, records int, usualSpan time.Duration, see
 	for i := range all {
 		all[i] = times[i*moments/records]
 		if shape == schedule.Lull && all[i] > 0 {
-			all[i] += t.Period
+			all[i] += t.FlushPeriod()
 		}
 	}
 	return all
@@ -166,7 +179,7 @@ func (t Timing) AfterLastCommit() time.Duration {
 
 // Outage returns for how long a server or the program is down, so that the next flush falls into that time too.
 func (t Timing) Outage(usual time.Duration) time.Duration {
-	if t.Period == 0 {
+	if t.FlushPeriod() == 0 {
 		return usual
 	}
 	return min(max(usual, t.Patience(time.Minute)), schedule.MaxDuration)

@@ -15,8 +15,6 @@ type Program struct {
 	// FirstRun is a run with the usual input. Untestable says that it has left nothing to judge.
 	FirstRun   *model.History
 	Untestable bool
-	// Strict tests always look for work after the last commit. Others do if the program writes objects.
-	Strict bool
 	// Rest is the wait that the user has stated, or 0. It can prolong the probes.
 	Rest time.Duration
 	// IgnoreCommits says that the program is judged at rest. MaySkipRecords says that a record need not have a write with its ID.
@@ -31,8 +29,6 @@ type Result struct {
 	// Waited is for how long the longest probe has waited, or 0 if there was none. Filled says that one has tried to fill a batch.
 	Waited time.Duration
 	Filled bool
-	// GaveUpAfter is for how long the first probe has looked for work after the last commit, if that was cut short.
-	GaveUpAfter time.Duration
 	// OpenUpload says that the program has begun a multipart upload, and has written nothing.
 	OpenUpload bool
 }
@@ -66,12 +62,12 @@ func Find(p Program) (Result, error) {
 
 // play returns nil if the probe was not played.
 func (f *finder) play(p *Probe) (*meter, error) {
-	p.seen = newMeter(f.Topic)
+	p.topic = f.Topic
+	p.Reset()
 	h, err := f.Play(p)
 	if h == nil || err != nil {
 		return nil, err
 	}
-	f.result.GaveUpAfter = max(f.result.GaveUpAfter, p.gaveUpAfter)
 	return measure(h, f.Topic), nil
 }
 
@@ -91,6 +87,11 @@ func (f *finder) measureSlowProgram(waited *meter) error {
 	}
 	hasNoTimer := f.result.Batch > 0 && writeWait == 0
 	if hasNoTimer || wait < quickest && !isSilent {
+		return nil
+	}
+	if step == policy.Commits && writeWait < quickest && waited.commitsLongAfterWrites() {
+		f.setPeriod(wait, step) // the seconds before the first record do not matter beside such a wait
+		f.result.OnlyCommits = true
 		return nil
 	}
 	probe := f.trickleProbe(waited, wait)

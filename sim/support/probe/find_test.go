@@ -38,7 +38,7 @@ const (
 // findIn lets each probe but that for a full batch have the same run. With no run, no probe is played, as on the real clock.
 func findIn(t *testing.T, first, probed *model.History) (found Result, probes int) {
 	t.Helper()
-	found, err := Find(Program{Topic: "orders", FirstRun: first, Strict: true, Play: func(p *Probe) (*model.History, error) {
+	found, err := Find(Program{Topic: "orders", FirstRun: first, Play: func(p *Probe) (*model.History, error) {
 		if probes++; p.onePartition {
 			return runWith(t), nil
 		}
@@ -61,6 +61,7 @@ func TestWhatARunShows(t *testing.T) {
 		"a late write":          {run: []string{"302s" + write, "303s" + commit}, want: "writes every 5m", probes: 3},
 		"a commit before it":    {run: []string{"2s" + commit, "61s" + write}, want: "writes every 1m", probes: 3},
 		"a late commit":         {run: []string{"2s" + write, "61s" + commit}, want: "commits every 1m", probes: 2},
+		"a rare commit":         {run: []string{"2s" + write, "1801s" + commit}, want: "commits every 30m", probes: 1},
 		"work after the commit": {run: []string{"2s" + write, "2s" + commit, "601s" + copied}, want: "rewrites every 10m", probes: 2, worksLater: true},
 	} {
 		run := runWith(t, c.run...)
@@ -94,10 +95,8 @@ func TestWithoutProbesTheFirstRunCounts(t *testing.T) {
 	}
 }
 
-func TestOnlyTheSearchForLaterWorkMayEndEarly(t *testing.T) {
-	for _, strict := range []bool{false, true} {
-		found, err := Find(Program{Topic: "orders", FirstRun: runWith(t, "2s"+write), Strict: strict, Play: func(p *Probe) (*model.History, error) {
-			run := proptest.History(t, `1 0s p/0 life 1 request Fetch 1 [orders/0 @0]
+func TestOnlyTheLookForLaterWorkMayBePostponed(t *testing.T) {
+	const done = `1 0s p/0 life 1 request Fetch 1 [orders/0 @0]
 2 1s world/0 life 1 request Produce 1 [orders/0 {id=a}]
 3 1s world/0 life 1 reply Produce 1 done of=2 [orders/0 @0 {@0 id=a}]
 4 1s p/0 life 1 request Produce 1 [invoices/0 {id=a}]
@@ -106,20 +105,26 @@ func TestOnlyTheSearchForLaterWorkMayEndEarly(t *testing.T) {
 7 21s p/0 life 1 request Produce 2 [invoices/0 {id=b}]
 8 22s p/0 life 1 request OffsetCommit 1 group=g [orders/0 @2]
 9 22s p/0 life 1 reply OffsetCommit 1 done of=8 group=g [orders/0 @2]
-`)
-			for i, e := range run.Events() {
-				if p.MayGiveUp(e.At) {
-					t.Errorf("it may give up before event %d", e.Seq)
-				}
-				p.Apply(&run.Events()[i])
+`
+	_, err := Find(Program{Topic: "orders", FirstRun: runWith(t, "2s"+write), Play: func(p *Probe) (*model.History, error) {
+		run := proptest.History(t, done)
+		for i, e := range run.Events() {
+			if onlyLooks, _ := p.OnlyLooksForLaterWork(e.At); onlyLooks {
+				t.Errorf("it may end before event %d", e.Seq)
 			}
-			if p.MayGiveUp(time.Minute) {
-				p.GiveUp(time.Minute + time.Second)
-			}
-			return run, nil
-		}})
-		if gaveUp := found.GaveUpAfter == time.Minute; err != nil || gaveUp == strict {
-			t.Errorf("strict %v: it gave up after %v: %v", strict, found.GaveUpAfter, err)
+			p.Apply(&run.Events()[i])
 		}
+		if onlyLooks, _ := p.OnlyLooksForLaterWork(time.Minute); !onlyLooks || p.IsOver(time.Hour) {
+			t.Errorf("it only looks: %v, and is over after an hour: %v", onlyLooks, p.IsOver(time.Hour))
+		}
+		for last, want := range map[string]bool{"[archive/0 {id=a}]": true, "[metrics/0 {}]": false, "[invoices/0 {id=a}]": false} {
+			if got := p.ShowsLaterWork(proptest.History(t, done+"10 600s p/0 life 1 request Produce 3 "+last+"\n")); got != want {
+				t.Errorf("%s after 10 minutes is later work: %v", last, got)
+			}
+		}
+		return run, nil
+	}})
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -30,6 +30,8 @@ type meter struct {
 	exits   int                          // with an error
 	usesS3  bool                         // it writes objects
 	places  map[recordAndTarget][]string // where a record has been written, up to two places
+	// The times of the last write that has counted, of the last write of any kind, and of the last commit that has passed a record.
+	wroteAt, anyWriteAt, committedAt time.Duration
 }
 
 // record is one of the input.
@@ -131,6 +133,9 @@ func (m *meter) seeCommit(e *model.Event) {
 			}
 		}
 	}
+	if len(passed) > 0 {
+		m.committedAt = e.At
+	}
 	m.endWait(operation{step: policy.Commits}, passed, e.At)
 }
 
@@ -141,6 +146,7 @@ var varying = regexp.MustCompile(`[0-9a-fA-F-]{8,}|\d+`)
 // as the sink does. Further ones are snapshots, which go on for ever.
 func (m *meter) seeWrite(e *model.Event) {
 	meaning, hasIDs := e.Meaning(), false
+	m.anyWriteAt = e.At
 	if meaning.Sink == model.ObjectStore {
 		m.usesS3, m.uploads = true, max(m.uploads-1, 0)
 	}
@@ -187,6 +193,7 @@ func (m *meter) endWaitForWrite(target string, records []*record, write *model.E
 		m.batch = m.batchEndingWith(records)
 	}
 	at, step := write.At, policy.Rewrites
+	m.wroteAt = at
 	if write.CommitsTable() {
 		step = policy.CommitsTable
 	}
@@ -249,6 +256,11 @@ func (m *meter) longestWait(steps ...policy.Step) (longest time.Duration, step p
 
 // hasWritten reports whether the program has written anything since its input came.
 func (m *meter) hasWritten() bool { return m.written > 0 || m.streaks[withoutIDs] != nil }
+
+// commitsLongAfterWrites reports whether the program has written nothing for minutes before its last commit, nor since.
+func (m *meter) commitsLongAfterWrites() bool {
+	return m.written > 0 && m.committedAt-m.anyWriteAt >= engine.LongWait
+}
 
 func (m *meter) hasCommittedAll() bool {
 	for partition, log := range m.logs {

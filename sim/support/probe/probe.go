@@ -27,11 +27,12 @@ type Probe struct {
 	// Lasts is when the run ends at the latest, from the first record. After ExactFor, idle time may pass in long jumps.
 	Lasts, ExactFor time.Duration
 
+	topic        string
 	onePartition bool // gets all records
 	seen         *meter
 	shownEnough  func(seen *meter, now time.Duration) bool
-	mayGiveUp    func(seen *meter, now time.Duration) bool // may be nil
-	gaveUpAfter  time.Duration
+	// isDone is set if the probe goes on after all is written and committed, to look for later work.
+	isDone func(seen *meter, now time.Duration) bool
 }
 
 // Input returns the records of the probe, from a plan for any other run.
@@ -48,6 +49,9 @@ func (p *Probe) Input(plan input.Plan) []engine.Input {
 	return all
 }
 
+// Reset makes the probe ready for a run.
+func (p *Probe) Reset() { p.seen = newMeter(p.topic) }
+
 // Apply takes the next event of the run.
 func (p *Probe) Apply(e *model.Event) { p.seen.apply(e) }
 
@@ -60,13 +64,24 @@ func (p *Probe) IsOver(now time.Duration) bool {
 	return now > p.seen.first.arrivedAt+p.Lasts || p.seen.exits >= crashLoop || p.shownEnough(p.seen, now)
 }
 
-// MayGiveUp reports whether the probe only looks for later work, which a test need not do if that takes long in real time.
-func (p *Probe) MayGiveUp(now time.Duration) bool {
-	return p.mayGiveUp != nil && p.mayGiveUp(p.seen, now)
+// OnlyLooksForLaterWork reports whether all is written and committed. A test may end the run then, and play the probe in full after its
+// faults. usesS3 says that the program writes objects, so that later work is likely.
+func (p *Probe) OnlyLooksForLaterWork(now time.Duration) (is, usesS3 bool) {
+	return p.isDone != nil && p.isDone(p.seen, now), p.seen.usesS3
 }
 
-// GiveUp notes that the run ends now. The verdict will say so.
-func (p *Probe) GiveUp(now time.Duration) { p.gaveUpAfter = now - p.seen.first.arrivedAt }
+// ShowsLaterWork reports whether the full run of such a probe writes records again, some time after it seemed to be done.
+func (p *Probe) ShowsLaterWork(h *model.History) bool {
+	seen, doneAt := newMeter(p.topic), time.Duration(0)
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		if doneAt == 0 && p.isDone(seen, e.At) {
+			doneAt = h.Events()[i-1].At
+		}
+		seen.apply(e)
+	}
+	return doneAt == 0 || seen.wroteAt >= doneAt+quickest
+}
 
 // burst is how many records come at once in the first probe.
 const burst = 40
@@ -75,20 +90,18 @@ const burst = 40
 func (f *finder) waitProbe() *Probe {
 	const lastAfter = 20 * time.Second
 	p := &Probe{Purpose: "late writes, to measure how long records wait", Arrivals: append(make([]time.Duration, burst), lastAfter), Lasts: f.limit}
-	isDone := func(seen *meter, now time.Duration) bool {
+	p.shownEnough = func(*meter, time.Duration) bool { return false }
+	if f.Untestable { // there is nothing else to do meanwhile
+		return p
+	}
+	p.isDone = func(seen *meter, now time.Duration) bool {
 		if seen.newest == nil || seen.newest.arrivedAt < seen.first.arrivedAt+lastAfter/2 {
 			return false
 		}
 		waited := now - seen.newest.arrivedAt
 		isWritten := seen.written == len(seen.records) || f.MaySkipRecords && waited > engine.LongSettle
-		return isWritten && (f.IgnoreCommits || seen.hasCommittedAll())
-	}
-	p.shownEnough = func(seen *meter, now time.Duration) bool {
-		mayWorkLater := f.Strict || seen.usesS3
-		return !mayWorkLater && isDone(seen, now)
-	}
-	if !f.Strict {
-		p.mayGiveUp = isDone
+		mayFlushAfterCommit := seen.commitsLongAfterWrites() && now-seen.committedAt < engine.Quiet
+		return isWritten && !mayFlushAfterCommit && (f.IgnoreCommits || seen.hasCommittedAll())
 	}
 	return p
 }

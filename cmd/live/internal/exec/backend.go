@@ -23,7 +23,7 @@ func (c *Config) policyCapabilities() policy.Capabilities {
 	// would look like a loss.
 	awaitsTimeouts := clock.Jumps() && (c.Hop.Rest == 0 || c.Hop.Rest >= 2*time.Minute)
 	return policy.Capabilities{
-		RealClock: !clock.Jumps(), SharedCluster: c.Brokers != nil, StrictFlagName: "--strict",
+		RealClock: !clock.Jumps(), SharedCluster: c.Brokers != nil,
 		Shortcuts: policy.Shortcuts{
 			FastClock: c.FastClock != "", AbortDeadTransactions: !awaitsTimeouts, SkipQuietTime: clock.Jumps(), SkipFaultTime: clock.Jumps(),
 		},

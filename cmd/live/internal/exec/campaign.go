@@ -202,6 +202,9 @@ func (c *faultCampaign) newProgramUnderTest(ctx context.Context, o campaign.Opti
 		return result.Run, err
 	}
 	inputs, omissions := inputShapes(c.env, c.discovered.profile(), c.firstBaselineRun)
+	if mayStartAtEnd(c.discovered.hop.World, c.historyOfNewConsumerGroup) {
+		inputs = append(inputs, schedule.NewGroup)
+	}
 	return campaign.Subject{
 		World: c.discovered.hop.World, Inputs: inputs, Omissions: omissions, With: "--with", ShrinkFor: min(3*c.firstBaselineRun.Took, time.Minute),
 		Out: c.env.config.Out, PublishIn: c.env.config.Out, Reference: c.firstBaselineRun.History, Drop: (*campaign.Run).Forget, Confirms: c.consumerStopsInSoloReplay,
@@ -246,7 +249,9 @@ func (c *faultCampaign) consumerStopsInSoloReplay(ctx context.Context, first *ca
 // addWarnings adds to an outcome what the runs have shown beside their verdicts.
 func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
 	state := &c.env.crossRun
-	c.reportAutoOffsetReset(out)
+	if out.Table != nil { // runs with committed offsets do not show where a new group starts
+		out.Table.Settings.See(c.historyOfNewConsumerGroup)
+	}
 	warnOfSlowedThreads(out, strings.Join(state.collectSlowedThreads(), ", "))
 	if c.dispatcher.hadLongJumps.Load() {
 		out.Bounds.Omit(longJumpsOmission(c.discovered.followsClock(c.discovered.profile().Timing)))
@@ -260,20 +265,5 @@ func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
 	)...)
 	if state.sinkHasStaleRows.Load() {
 		out.Warn(staleRowsWarning)
-	}
-}
-
-// reportAutoOffsetReset adds to an outcome where a new group starts. Runs with committed offsets do not show it.
-func (c *faultCampaign) reportAutoOffsetReset(out *campaign.Outcome) {
-	settings := new(cover.Settings)
-	if out.Table != nil {
-		settings = &out.Table.Settings
-	}
-	settings.See(c.historyOfNewConsumerGroup)
-	world := c.discovered.hop.World // it also has the groups of a pipeline, and of a program that is judged at rest
-	gotFirstOffsets := len(world.Groups) > 0 && !world.NewGroups() && !c.env.config.NewGroup
-	if slices.Contains(settings.Start, "end") && gotFirstOffsets {
-		out.Warn("a new group of this program starts at the end, so a crash before its first commit loses records. " +
-			"The test gave it offset 0. Set auto.offset.reset=earliest, or test it by --new-group")
 	}
 }

@@ -33,8 +33,8 @@ type Config struct {
 	Servers []servers.Server // beside Kafka and S3
 	// Prepared returns what the runs of the databases among them begin with, for a worker.
 	Prepared func() []json.RawMessage
-	// NewGroup leaves the group without committed offsets. NoFlood says that the user has chosen Hop.Records.
-	NewGroup, NoFlood bool
+	// NoFlood says that the user has chosen Hop.Records.
+	NoFlood bool
 	// Relay is a shell command for Hop.Relay. Port gets the requests; "": a free one for each life.
 	Relay string
 	Port  string

@@ -35,6 +35,8 @@ type discoveryResult struct {
 	histories []*model.History
 	// longestProbe is the time limit of the longest probe that was played, or 0.
 	longestProbe time.Duration
+	// postponed is nil unless a probe has left out its look for later work.
+	postponed *postponedProbe
 	// historyOfNewConsumerGroup is of a run without committed offsets.
 	historyOfNewConsumerGroup *model.History
 	hadLongJumps              bool
@@ -77,7 +79,7 @@ func (d *programBehaviorDiscoverer) discoverInputAndSinks(ctx context.Context) e
 	d.discovered.RecordsPerRun = config.Hop.Records
 	d.discovered.WriteTimeout = discoveryWriteTimeout
 	d.discovered.RequestPort = cmp.Or(d.discovered.RequestPort, config.Port)
-	d.histories = nil
+	d.histories, d.postponed = nil, nil
 	hop, err := config.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (h *model.History, err error) {
 		switch pace {
 		case sim.UsualPace:
@@ -135,15 +137,15 @@ func (d *programBehaviorDiscoverer) playProbe(ctx context.Context, w sim.World) 
 	if !clock.Jumps() || d.env.config.hasPlaceholders {
 		return nil, nil
 	}
-	spec := policy.RunSpec{Schedule: noFaults(w), Purpose: policy.BaselineRun}
-	result, err := newLocalRun(d.env, d.discovered, runRequest{spec: spec, world: w}).play(ctx)
-	result.Forget()
-	result.logCosts(d.env.console)
+	h, postponed, err := playProbe(ctx, d.env, d.discovered, w, d.env.postponesLaterWork)
 	if err != nil {
 		return nil, err
 	}
+	if postponed {
+		d.postponed = &postponedProbe{world: w, known: d.discovered}
+	}
 	d.longestProbe = max(d.longestProbe, w.Probe().Lasts)
-	return result.History, nil
+	return h, nil
 }
 
 // playAtDefaultInputPace replaces lastRun, and checks that the program has used the servers of the test.

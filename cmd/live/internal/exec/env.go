@@ -27,6 +27,8 @@ type testEnv struct {
 	files    testFiles
 	jvms     *quickstart.JVMs
 	crossRun crossRunState
+	// postponesLaterWork says that discovery does not wait for writes by a slow timer: see later_work.go.
+	postponesLaterWork bool
 	// reserveRecordIDs returns the first of n IDs that no other run has.
 	reserveRecordIDs func(n int) int
 }

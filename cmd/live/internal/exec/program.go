@@ -24,6 +24,8 @@ type Program struct {
 
 	env       *testEnv
 	discovery discoveryResult
+	// beforeDiscovery is what was known of the program then.
+	beforeDiscovery discoveredProgram
 	// clockJumpTimeInWorkers is the sum of the jumps in all worker processes.
 	clockJumpTimeInWorkers time.Duration
 	// connectionRefusedAfterVerdict says that the guard has ended only a run after the verdict.
@@ -63,6 +65,7 @@ func (t *Program) RunMigration(ctx context.Context) error {
 
 // Discover finds out what the program reads and writes, in runs without faults. [Program.Diagnosis] explains its error.
 func (t *Program) Discover(ctx context.Context) (err error) {
+	t.beforeDiscovery = t.discovery.discovered
 	t.discovery, err = discoverProgram(ctx, t.env, t.discovery.discovered)
 	return err
 }
@@ -85,7 +88,7 @@ func (t *Program) Diagnosis() StartupDiagnosis {
 func (t *Program) Test(ctx context.Context, o campaign.Options) (*campaign.Outcome, error) {
 	c := newFaultCampaign(t.env, t.discovery)
 	out, err := c.run(ctx, o)
-	t.clockJumpTimeInWorkers = time.Duration(c.dispatcher.workers.totalClockJumpTime.Load())
+	t.clockJumpTimeInWorkers += time.Duration(c.dispatcher.workers.totalClockJumpTime.Load())
 	t.connectionRefusedAfterVerdict = c.sourceLineFinder.hadRefusedConnection
 	return out, err
 }

@@ -34,7 +34,7 @@ func canHaveRounds(config *Config, known *discoveredProgram, firstRun writeStats
 	worksLater := known.profile().Timing.AfterLastCommit() > 0
 	endsAtCommit := !worksLater && (d.Rest == 0 || config.isPipeline() && !firstRun.ReadsReplicationStream)
 	oneSource := len(source.Further)+len(source.Lookups) == 0 && source.Later == nil
-	plainInput := !config.NewGroup && oneSource && known.RecordsPerRun == config.Hop.Records
+	plainInput := oneSource && known.RecordsPerRun == config.Hop.Records
 	suitableProgram := separateResults && oneProcess && endsAtCommit
 	return suitableProgram && plainInput && !hasLargeRequests(known.firstBaselineHistory)
 }

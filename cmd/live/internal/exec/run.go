@@ -19,6 +19,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 	"github.com/hopcheck/hopcheck/sim/support/keeper"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
@@ -31,6 +32,7 @@ type runRequest struct {
 	world sim.World
 
 	rounds           *roundSeries      // if the run belongs to a pool
+	probe            *timedProbe       // if the world has a probe
 	sourceLineReplay *sourceLineReplay // if the run only looks for the line of a request
 	// onlyChecksConsumerStop says that the run only shows whether the consumer stops.
 	onlyChecksConsumerStop bool
@@ -183,7 +185,7 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 		World:    w, Schedule: s, Folder: setup.folder,
 		Safety: setup.timing().FaultWindow(timeout) + s.Idle() + s.InputPauses(), Liveness: timeout,
 		PerRecord: setup.discovered.profile().Input.TimePerRecord, AfterLastCommit: setup.afterLastCommit(),
-		Quick: true, Leaves: true, NewGroups: setup.config.NewGroup || w.NewGroups(),
+		Quick: true, Leaves: true, NewGroups: s.Input == schedule.NewGroup || w.NewGroups(),
 		NoOverlap: r.env.router.cannotIdentifyClientProcess(), Listens: setup.discovered.ListensOnPort,
 		Inherit: r.servers.kafkaAndS3.Fronts, Savers: r.servers.databaseAndWebServers.Savers(),
 		Prepare: r.commands.runResetCommand, Awaits: r.progress.newReadyForInputCheck(), Failure: r.servers.failure,
@@ -321,7 +323,6 @@ func (r *localRun) setStatusHandler(ctx context.Context, cancel context.CancelFu
 	if r.discoveryMonitor != nil {
 		display.describer.advisor = r.discoveryMonitor.advisor
 	}
-	probe := &timedProbe{Probe: r.request.world.Probe()}
 	r.run.Settled = func(s supervise.Status) bool {
 		stop, isStopped := r.progress.stoppedConsumer(s)
 		display.update(s, stop, isStopped)
@@ -339,7 +340,7 @@ func (r *localRun) setStatusHandler(ctx context.Context, cancel context.CancelFu
 				cancel()
 			}
 		}
-		if probe.Probe != nil {
+		if probe := r.request.probe; probe != nil {
 			return probe.isOver(s.Now)
 		}
 		return early.shouldEndNow(ctx, s, stop, isStopped)

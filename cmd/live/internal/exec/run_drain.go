@@ -46,7 +46,7 @@ func (d *inputProcessedCheck) isDrained(ctx context.Context, v *model.View) bool
 		return true
 	case !d.allCommitted(v):
 		a.allCommittedAt = time.Time{}
-		return d.neverCommits()
+		return d.neverCommits() || d.needsNoCommit()
 	}
 	if !a.hasDrained() {
 		a.allCommittedAt = time.Now()
@@ -77,4 +77,10 @@ func (d *inputProcessedCheck) neverCommits() bool {
 	a := d.progress.activity
 	mayHaveNoGroup := !d.setup.discovered.hasBaseline && d.setup.config.Hop.Group == "" && !a.triedCommit
 	return mayHaveNoGroup && a.writtenRecords > 0 && time.Since(a.lastWriteAt) > d.setup.timing().UntilNextFlush(firstCommitTimeout)
+}
+
+// needsNoCommit reports whether a further run of the baseline has all its writes. The first one has shown that the commit brings no more.
+func (d *inputProcessedCheck) needsNoCommit() bool {
+	a := d.progress.activity
+	return d.setup.isBaselineRun() && d.setup.timing().OnlyCommits && a.wroteAllRecords() && time.Since(a.lastWriteAt) > discoveryWriteTimeout
 }

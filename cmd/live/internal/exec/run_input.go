@@ -149,7 +149,7 @@ func (in *runInput) recordsOfRound(number int, s schedule.Schedule, pace sim.Pac
 	}
 	for i, at := range timing.Arrivals(s.Input, len(all), span, s.Seed) {
 		// A new group that has skipped records commits past them only if more come after its restart.
-		if in.setup.config.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-input.Keys, len(all)/2) {
+		if s.Input == schedule.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-input.Keys, len(all)/2) {
 			at += 2*in.setup.discovered.StartupTime + minWriteTimeout + byClock(0, engine.Restart(1))
 		}
 		if s.InputPauses() > 0 {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/quickstart"
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -35,4 +36,12 @@ func inputShapes(env *testEnv, p policy.ProgramProfile, firstRun *runResult) ([]
 		needsSetting(sim.Wipe, "--with and --state")
 	}
 	return append([]string{schedule.Steady, schedule.Bursts}, situations...), omissions
+}
+
+// mayStartAtEnd reports whether the offsets that runs begin with may hide a loss. withoutOffsets is a run that had none. A client that
+// asks for both ends of an empty partition does not show there which one it takes.
+func mayStartAtEnd(w sim.World, withoutOffsets *model.History) bool {
+	var seen cover.Settings
+	seen.See(withoutOffsets)
+	return len(w.Groups) > 0 && !w.NewGroups() && !slices.Equal(seen.Start, []string{"beginning"})
 }

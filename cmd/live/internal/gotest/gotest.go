@@ -97,6 +97,9 @@ func (g *Program) runCampaign(ctx context.Context, about description, o campaign
 		return r, err
 	}
 	situations, omissions := about.specialInputShapes(g.capabilities(about), cmp.Or(g.Liveness, about.world().Liveness))
+	if len(about.world().Groups) > 0 {
+		situations = append(situations, schedule.NewGroup)
+	}
 	s := campaign.Subject{
 		World: about.world(), Inputs: append([]string{schedule.Backlog}, situations...), Omissions: omissions,
 		ShrinkFor: 30 * time.Second, Out: g.Out, Drop: drop,
@@ -157,6 +160,7 @@ func (g *Program) options(about description, s schedule.Schedule) supervise.Opti
 		World:    w, Schedule: s, Traffic: about.Traffic, Folder: proc.Folder(filepath.Join(g.Out, id)),
 		Safety:   about.Timing.FaultWindow(cmp.Or(g.Safety, w.Safety)) + s.Idle() + s.InputPauses(),
 		Liveness: w.Profile().Patience(cmp.Or(g.Liveness, w.Liveness)), Leaves: true,
+		NewGroups: s.Input == schedule.NewGroup, AwaitsFetch: s.Input == schedule.NewGroup,
 		PerRecord: about.timePerRecord(), AfterLastCommit: about.Timing.AfterLastCommit(),
 	}
 }

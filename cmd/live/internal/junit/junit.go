@@ -29,8 +29,6 @@ type Case struct {
 	Failure *Reason `xml:"failure"`
 	Error   *Reason `xml:"error"`
 	Skipped *Reason `xml:"skipped"`
-	// Warning is shown with the test, also if it has passed.
-	Warning string `xml:"system-out,omitempty"`
 }
 
 // Reason says why a test has not passed.

@@ -117,7 +117,7 @@ func (r *repository) open(key, what string, found ...string) line {
 }
 
 func (r *repository) lines() []line {
-	all := append(r.input(), line{"strict", true, `a verdict that would rest on a guess is "not tested"`})
+	all := r.input()
 	stubs := r.stubs()
 	r.noteDrivers()
 	if r.noteServices(stubs); len(stubs) > 0 {

@@ -169,7 +169,8 @@ func (r *runner) campaign() sim.Campaign {
 		Asked: func(q sim.Question) { r.ask(q) }, Outage: r.Outage,
 		Progress: func(so *sim.Report) bool {
 			r.soFar = so
-			return so.Schedules == 1 || !r.late() // at least one run has a fault
+			r.hasCore.Store(so.Failure != nil || so.Table != nil && so.Table.CoreLeft == 0)
+			return !r.late()
 		},
 	}
 	if r.Out != "" {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
@@ -26,6 +27,7 @@ type runner struct {
 	pool     *pool
 	broken   map[*model.History]*Run
 	soFar    *sim.Report // nil before the first run
+	hasCore  atomic.Bool // the core of the table has run, or is no longer needed
 	ended    int         // runs, also those that the report does not count
 	lastEnd  time.Time   // of a run, or else began
 	estimate estimate
@@ -73,8 +75,10 @@ type played struct {
 func (p played) failed() bool  { return p.err != nil || len(p.run.Broken) > 0 }
 func (p played) suspect() bool { return p.err != nil || p.run.Suspect() }
 
-// late reports whether the time for new runs is over.
-func (r *runner) late() bool { return r.For > 0 && clock.RealSince(r.began) > r.For }
+// late reports whether the time for new runs is over. The core of a test has no such limit.
+func (r *runner) late() bool {
+	return r.For > 0 && r.hasCore.Load() && clock.RealSince(r.began) > r.For
+}
 
 // playAll is Play of a [sim.Runner]. Runs go on after it has returned, until the next call or [pool.close].
 func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {

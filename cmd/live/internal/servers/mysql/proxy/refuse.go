@@ -49,9 +49,10 @@ var (
 var refusals = map[string]failure{
 	"conflict": lockWait, "precondition": lockWait, "deadlock": deadlock, "throttled": interrupted,
 
-	"denied":   {mysql.ER_TABLEACCESS_DENIED_ERROR, "42000", "VERB command denied to user 'hopcheck'@'localhost' for table 'TABLE'"},
-	"internal": {mysql.ER_RECORD_FILE_FULL, "HY000", "The table 'TABLE' is full"},
-	"invalid":  {3819, "HY000", "Check constraint 'TABLE_chk_1' is violated."},
+	"denied":         {mysql.ER_TABLEACCESS_DENIED_ERROR, "42000", "VERB command denied to user 'hopcheck'@'localhost' for table 'TABLE'"},
+	"internal":       {mysql.ER_RECORD_FILE_FULL, "HY000", "The table 'TABLE' is full"},
+	"invalid":        {3819, "HY000", "Check constraint 'TABLE_chk_1' is violated."},
+	schedule.TooLong: {mysql.ER_DATA_TOO_LONG, "22001", "Data too long for a column of table 'TABLE' at row 1"},
 	schedule.ReadOnly: {mysql.ER_OPTION_PREVENTS_STATEMENT, "HY000",
 		"The MySQL server is running with the --read-only option so it cannot execute this statement"},
 }
