@@ -4,7 +4,7 @@ package model
 //
 // For Hopcheck's commands.
 const (
-	NotDrained = "not-drained" // its time is over
+	NotDrained = "not-drained" // its time is over. Err describes a service that refuses all new requests
 	EndedEarly = "ended-early" // more time would not change its result
 )
 

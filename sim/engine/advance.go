@@ -8,7 +8,7 @@ import (
 
 // Advance tells a slow consumer from a stuck one. Only steps that cannot go on for ever count: new input, a higher
 // commit in a topic of the input, and the first write of an ID to a sink. The first read of an ID there counts too: a program may look
-// each record up, and write none. The zero value is ready to use.
+// each record up, and write none. So does an HTTP request that is accepted after faults have ended. The zero value is ready to use.
 type Advance struct {
 	// At is the time of the last step.
 	At time.Duration
@@ -17,6 +17,7 @@ type Advance struct {
 	// Retries says whether the program waits on purpose.
 	Retries Retries
 
+	healed    bool
 	calls     map[[3]string]int        // by operation, sink and ID. With the sink "", it counts the sinks
 	writes    map[[3]string]int        // by sink, place and ID
 	committed map[model.Position]int64 // by partition of the input
@@ -26,6 +27,9 @@ type Advance struct {
 // Apply takes the next event of a run.
 func (a *Advance) Apply(e *model.Event) {
 	a.Retries.Apply(e)
+	if a.healed = a.healed || e.Kind == model.Heal; a.healed && e.OfHTTPRequest() && e.Outcome == model.Done {
+		a.At = e.At
+	}
 	if e.Kind == model.Return && e.Err == "" || e.Kind == model.Request && e.Op == "Produce" { // acks=0 has no response
 		for i := range e.Parts {
 			a.count(e, &e.Parts[i])

@@ -62,6 +62,8 @@ type Asks struct {
 	last    map[string]int // by process: the replica that was asked last
 	open    []*pending
 	changed chan struct{} // closed and replaced when open changes
+
+	recovering []*recovery // see late_requests.go
 }
 
 type pending struct {
@@ -69,6 +71,8 @@ type pending struct {
 	replica string // that the application asks
 	due     time.Time
 	taken   Life // the life that works on it; nil: none
+
+	late, held bool // it comes after faults have ended; they have not ended yet
 }
 
 // Life is an incarnation of a replica.
@@ -105,11 +109,11 @@ func (a *Asks) Postpone(by time.Duration) {
 	}
 }
 
-// Idle reports whether all asks are done.
+// Idle reports whether all asks are done, apart from those that wait for the end of faults.
 func (a *Asks) Idle() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return len(a.open) == 0
+	return len(a.recovering) == 0 && !slices.ContainsFunc(a.open, func(p *pending) bool { return !p.held })
 }
 
 // Next waits for the next ask of a replica. It returns false when all asks are done, when ctx ends, and when l is
@@ -144,7 +148,7 @@ func (a *Asks) take(replica string, l Life) (*pending, time.Duration, <-chan str
 	}
 	wait := time.Duration(math.MaxInt64)
 	for _, p := range a.open {
-		if p.taken != nil || p.replica != replica || a.behind(p) {
+		if p.taken != nil || p.held || p.replica != replica || a.behind(p) {
 			continue
 		}
 		left := time.Until(p.due)
@@ -188,7 +192,9 @@ func (a *Asks) Answered(l Life, ask Ask, o model.Outcome) bool {
 		p.Again = false
 		p.retry(askOnceMore)
 	default:
-		a.open = slices.Delete(a.open, i, i+1)
+		if a.open = slices.Delete(a.open, i, i+1); p.late {
+			a.seeLateAnswer(p, o, ask.Says)
+		}
 	}
 	a.wake()
 	return true

@@ -18,6 +18,8 @@ type Sequence struct {
 	Retried int `json:",omitempty"`
 	// FirstSent is the time of the first try of the current request, or zero before that.
 	FirstSent time.Time `json:",omitzero"`
+	// Excused are the beginnings of statuses with which a service that works may refuse it, such as "400".
+	Excused []string `json:",omitempty"`
 
 	// These come from responses, and must not be saved. Lacks says why a value is missing, and Secrets are the values that
 	// are credentials. Copies share them, so replace a map instead of changing it.

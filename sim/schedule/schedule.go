@@ -31,10 +31,12 @@ type Schedule struct {
 	OnlyCommits bool
 	// Midnight is how long after the beginning of the run a day ends, in UTC. 0: the run begins at its usual time.
 	Midnight time.Duration
+	// LateRequests is how many HTTP requests at the end of the input come only after faults have ended. Each replica must accept one.
+	LateRequests int
 }
 
 // headers are the words that a header line begins with, in canonical order.
-var headers = []string{"version", "world", "mutant", "seed", "input", "period", "batch", "midnight", "only", "record", "digest"}
+var headers = []string{"version", "world", "mutant", "seed", "input", "period", "batch", "midnight", "late-requests", "only", "record", "digest"}
 
 // String returns the schedule as the text of a file, always in the same form, without the [Version]. [Parse]
 // reads it.
@@ -58,6 +60,9 @@ func (s Schedule) String() string {
 	}
 	if s.Midnight > 0 {
 		fmt.Fprintf(&b, "midnight %v\n", s.Midnight)
+	}
+	if s.LateRequests > 0 {
+		fmt.Fprintf(&b, "late-requests %d\n", s.LateRequests)
 	}
 	if s.Only != nil {
 		fmt.Fprintf(&b, "only %s\n", strings.Trim(fmt.Sprint(s.Only), "[]"))

@@ -50,7 +50,7 @@ func stuckAtRest(run *baseline.Run) []Backlog {
 	}
 	records := Records(run)
 	b := Backlog{Alert: run.Unfinished, Taken: len(records), Record: list.Find(records, func(v *Verdict) bool { return v.Lacks != nil })}
-	refuses := run.Request != "" && (run.Pipeline == nil || b.Taken < len(run.Ref.Records))
+	refuses := run.Request != "" && (run.Pipeline == nil || b.Taken < len(run.Ref.Records) || run.Unfinished.Err != "")
 	if b.Record == nil && b.Taken > 0 && !refuses {
 		return nil // it goes on writing, but nothing is left to process
 	}

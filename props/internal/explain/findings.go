@@ -25,6 +25,8 @@ func Stuck(run *baseline.Run) []Finding {
 	return list.Map(excuse.Stuck(run), func(b excuse.Backlog) Finding {
 		f, exit := finding(nil, "the program had not finished"), ""
 		switch {
+		case b.Alert.Err != "":
+			f.Witness = b.Alert.Err
 		case b.Log != nil:
 			f = finding([]int64{run.Audit.Committed(run.Group, run.Topic, b.Log.Partition).Seq, b.Log.Seq}, "%s had committed %s/%d up to @%d of %d%s",
 				run.Group, run.Topic, b.Log.Partition, b.Done, b.End, obstacles(run, b.Log.Position(b.Done)))

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -84,8 +85,8 @@ func wantAtRest(t *testing.T, h sim.Hop, want string) {
 }
 
 func TestProducers(t *testing.T) {
-	atomic := ingesting(sendsToBoth)
-	atomic.Claims = []sim.Claim{sim.AllOrNothing}
+	whole := ingesting(sendsToBoth)
+	whole.Claims = []sim.Claim{sim.AllOrNothing}
 	for name, c := range map[string]struct {
 		hop  sim.Hop
 		want string
@@ -93,11 +94,37 @@ func TestProducers(t *testing.T) {
 		"waits":              {ingesting(sendsAndWaits), ""},
 		"answers first":      {ingesting(sendsAndForgets), "answered 202 Accepted"},
 		"two topics":         {ingesting(sendsToBoth), ""},
-		"two topics, atomic": {atomic, "has an effect in topic orders and none in topic payments"},
+		"two topics, atomic": {whole, "has an effect in topic orders and none in topic payments"},
 	} {
 		t.Run(name, func(t *testing.T) { wantAtRest(t, c.hop, c.want) })
 		effort.WholeOnly(t, "waits", "answers_first")
 	}
+}
+
+// refusingAfterError returns a service that refuses all requests for some time after its first error.
+func refusingAfterError(pause time.Duration) sim.Hop {
+	h := ingesting(nil)
+	h.Run = func(ctx context.Context) error {
+		var until atomic.Int64
+		return ingesting(func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
+			if time.Now().UnixNano() < until.Load() {
+				return io.ErrClosedPipe
+			}
+			err := sendsAndWaits(ctx, c, r)
+			if err != nil {
+				until.Store(time.Now().Add(pause).UnixNano())
+			}
+			return err
+		}).Run(ctx)
+	}
+	return h
+}
+
+func TestServiceMustAcceptRequestsAgain(t *testing.T) {
+	t.Run("for ever", func(t *testing.T) {
+		wantAtRest(t, refusingAfterError(1000*time.Hour), "had accepted no new request: it refused 3, the last one with 503")
+	})
+	t.Run("for four minutes", func(t *testing.T) { wantAtRest(t, refusingAfterError(4*time.Minute), "") })
 }
 
 func TestProducersNotTested(t *testing.T) {

@@ -370,7 +370,8 @@ func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 	p.queue = slices.DeleteFunc(p.queue, func(other *Trial) bool { return other == t })
 	p.seeCommits(t, o.History)
-	if slices.Contains(p.WithoutFaults, t.Schedule.Input) {
+	p.planLateRequests(t, o)
+	if slices.Contains(p.WithoutFaults, t.Schedule.Input) || t.Schedule.LateRequests > 0 {
 		return nil
 	}
 	in := p.read(t, o.History)

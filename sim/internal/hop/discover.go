@@ -100,6 +100,7 @@ func withProperties(f Found) Found {
 	b.CacheReviews()
 	w.Hop.Judge = claims.NewJudge(*b)
 	w.Hop.Rules = f.Hop.Rules
+	w.Hop.Caller.UsualRefusals = refusalsIn(b.Baseline)
 	addEvidence(w, *b)
 	return f
 }

@@ -90,6 +90,18 @@ func checkAcceptsRequests(h *model.History) error {
 		accepted, claims.CountInput(h, model.HTTPRequests), answer)
 }
 
+// refusalsIn returns the statuses other than 2xx with which some runs have answered HTTP requests, such as "400".
+func refusalsIn(runs []*model.History) (statuses []string) {
+	for _, h := range runs {
+		for n := range model.Notes(h, "answer") {
+			if status, _, _ := strings.Cut(n.Event.Note, " "); n.Event.Outcome == model.Unknown && status != "" {
+				statuses = collection.Including(statuses, status)
+			}
+		}
+	}
+	return statuses
+}
+
 // claimsOfRequests returns the claims of b, and the default claim of a program that writes rows and records for requests.
 func (h Hop) claimsOfRequests(b claims.Behaviour) ([]string, error) {
 	canBeJudged := len(b.RequestGuarantees()) > 0

@@ -194,6 +194,7 @@ func (r *run) start(t Traffic) {
 	for _, a := range t.Asks {
 		r.asks.Add(a)
 	}
+	r.asks.HoldLast(t.LateRequests)
 	r.meter.Expect(t.Inputs, len(t.Asks))
 	go r.feed(t.Inputs)
 	apart := 1300 * time.Microsecond
@@ -401,6 +402,7 @@ func (r *run) drive() bool {
 			healedAt, drainedAt = now, time.Time{} // paused processes may still have work to do
 			r.comeBack()
 			g.heal()
+			r.asks.Resume(r.stuckAfter())
 			continue
 		}
 		h, due := g.next()
@@ -507,7 +509,7 @@ func (r *run) finish(drained bool) {
 	}
 	if !drained && r.failure() == nil {
 		r.gate.record(nil, model.Event{
-			Kind: model.Alert, Op: engine.NotDrained, Note: r.stuckAfter().String(), Source: r.world.Lines.Waits(ids),
+			Kind: model.Alert, Op: engine.NotDrained, Note: r.stuckAfter().String(), Err: r.asks.Refusing(), Source: r.world.Lines.Waits(ids),
 		})
 	}
 	close(r.stopping)

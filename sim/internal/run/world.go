@@ -126,6 +126,8 @@ type Traffic struct {
 	Inputs    []engine.Input
 	// Lookups says that Inputs begin with records that must be written before the processes start.
 	Lookups bool
+	// LateRequests is that of the schedule.
+	LateRequests int
 }
 
 // Result is what happened in a run. It is not judged.

@@ -25,6 +25,8 @@ type Caller struct {
 	Retries bool
 	// StopsEarly cuts sequences short, so that discovery sees the state after each request. Each length is equally frequent.
 	StopsEarly bool
+	// UsualRefusals are the statuses with which the program refuses some requests without faults too, such as "400".
+	UsualRefusals []string
 }
 
 // begin returns the first request of input number n, and the state in which its sequence begins.
@@ -58,27 +60,33 @@ func (c Caller) stopsAfter(n int) int {
 // Route returns t with each input of [model.HTTPRequests] as a request to the first process.
 func (w World) Route(t Traffic) Traffic {
 	routed := Traffic{Asks: slices.Clip(t.Asks), Lookups: t.Lookups}
-	identify := w.Identify
 	for _, in := range t.Inputs {
 		if in.Topic != model.HTTPRequests {
 			routed.Inputs = append(routed.Inputs, in)
 			continue
 		}
+		ids := idsOf(w.Identify, in)
 		a := Ask{
-			Process: w.Processes[0].Name, At: in.At, Topic: in.Topic, ID: ownID(identify, in),
+			Process: w.Processes[0].Name, At: in.At, Topic: in.Topic, ID: slices.Max(ids),
 			Value: in.Value, Headers: in.Headers, Once: true,
 		}
 		if w.Hop.OrderedRequests != nil {
 			a.Key, _ = w.Hop.OrderedRequests.Key(a.ID, in.Key)
 		}
 		a.Says, a.Sequence = w.Hop.Caller.begin(len(routed.Asks))
+		a.Sequence.Excused = w.Hop.Caller.UsualRefusals
+		if needsEarlierRequest := len(ids) > 1 || len(a.Key) > 0; needsEarlierRequest { // which may have failed
+			a.Sequence.Excused = append([]string{"400", "404", "409", "412", "422"}, a.Sequence.Excused...)
+		}
 		routed.Asks = append(routed.Asks, a)
 	}
 	return routed
 }
 
 // ownID returns the ID of an input, or "". If it has several, that is the highest: the others refer to earlier inputs.
-func ownID(identify tap.Identify, in Input) string {
+func ownID(identify tap.Identify, in Input) string { return slices.Max(idsOf(identify, in)) }
+
+func idsOf(identify tap.Identify, in Input) []string {
 	ids, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
-	return slices.Max(strings.Split(ids, props.And))
+	return strings.Split(ids, props.And)
 }

@@ -97,7 +97,7 @@ func trafficForRun(w scenario.World, s schedule.Schedule) (run.Traffic, error) {
 	t = w.Route(t)
 	all := run.Traffic{
 		Asks: make([]engine.Ask, len(t.Asks)), Inputs: make([]engine.Input, 0, len(t.Lookups)+len(t.Inputs)),
-		Lookups: len(t.Lookups) > 0, FirstRows: first,
+		Lookups: len(t.Lookups) > 0, FirstRows: first, LateRequests: s.LateRequests,
 	}
 	for i, a := range t.Asks {
 		all.Asks[i] = engine.Ask(a)

@@ -94,7 +94,7 @@ func (t *Tester) simulateReference(ctx context.Context, s schedule.Schedule, pac
 
 // baselineSpec describes a run of the baseline that judges a schedule.
 func (t *Tester) baselineSpec(s schedule.Schedule, pace input.Pace) RunSpec {
-	s.Faults, s.Midnight = nil, 0
+	s.Faults, s.Midnight, s.LateRequests = nil, 0, 0
 	if !t.Capabilities.SimulatedBaseline { // all schedules share the usual input
 		s = t.Profile.Timing.Stamp(schedule.Schedule{World: s.World, Seed: 1})
 	}

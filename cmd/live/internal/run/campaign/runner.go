@@ -237,6 +237,9 @@ func Describe(s schedule.Schedule) string {
 	if s.Midnight > 0 {
 		text += ", and a day ended meanwhile"
 	}
+	if s.LateRequests > 0 {
+		text += ", and sent new requests afterwards"
+	}
 	if s.Input != "" {
 		text += " (input: " + s.Input + ")"
 	}

@@ -79,6 +79,7 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 		r.tell("faults end")
 		r.heal()
 		r.own.Record(model.Event{Kind: model.Heal})
+		r.asks.Resume(r.patience())
 		healed, ends, since = true, time.Now().Add(r.Liveness-r.waited(drained)), time.Time{}
 	}
 }

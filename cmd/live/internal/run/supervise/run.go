@@ -339,6 +339,7 @@ func (r *run) play(ctx context.Context) error {
 	r.playing = time.Now()
 	r.asks = engine.NewAsks(r.playing, r.World.Procs())
 	r.addAsks()
+	r.asks.HoldLast(r.Schedule.LateRequests)
 	defer func() {
 		r.stopRushing()
 		r.stop()
@@ -363,7 +364,7 @@ func (r *run) play(ctx context.Context) error {
 	}
 	if !drained {
 		r.own.Record(model.Event{
-			Kind: model.Alert, Op: engine.NotDrained, Note: r.patience().String(),
+			Kind: model.Alert, Op: engine.NotDrained, Note: r.patience().String(), Err: r.asks.Refusing(),
 		})
 		return nil
 	}
