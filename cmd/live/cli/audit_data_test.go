@@ -159,6 +159,42 @@ func TestAuditHeld(t *testing.T) {
 	}
 }
 
+// TestAuditPassesOnlyWhatItHasChecked adds records and effects to data that holds.
+func TestAuditPassesOnlyWhatItHasChecked(t *testing.T) {
+	const five, seven, other = `{"order":{"id":"x","cents":5}}`, `{"order":{"id":"x","cents":7}}`, `{"orderId":"x"}`
+	for name, c := range map[string]struct {
+		orders, invoices []string
+		says, statement  string // of an audit that is undecided
+	}{
+		"a renamed field":              {[]string{other}, nil, "1 records have no json:order.id", "--allow-no-id"},
+		"an effect without the ID":     {nil, []string{other}, "may be repeated effects", "--allow-no-id"},
+		"a loss and a duplicate":       {[]string{five, seven}, []string{five, five}, "2 records share their ID", "--distinct"},
+		"a record that was sent again": {[]string{five, five}, []string{five, five}, "", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := newOrders(t, nil)
+			o.produce("invoices", func(int) int { return 1 })
+			for topic, values := range map[string][]string{"orders": c.orders, "invoices": c.invoices} {
+				for _, value := range values {
+					if err := o.client.ProduceSync(t.Context(), &kgo.Record{Topic: topic, Value: []byte(value)}).FirstErr(); err != nil {
+						t.Fatal(err)
+					}
+				}
+			}
+			args := []string{"--to", "invoices", "--id", "json:order.id"}
+			if c.says != "" {
+				if status, text, _ := o.audit(args...); status != exit.Undecided || !strings.Contains(text, c.says) {
+					t.Errorf("status %d, want it undecided with %q", status, c.says)
+				}
+				args = append(args, c.statement)
+			}
+			if status, _, _ := o.audit(args...); status != 0 {
+				t.Errorf("status %d with %q", status, args)
+			}
+		})
+	}
+}
+
 // TestAuditFolder compares with files that name offsets, and with some that name the order.
 func TestAuditFolder(t *testing.T) {
 	o := newOrders(t, nil)

@@ -20,9 +20,11 @@ var reasons = []struct {
 	name, says string
 }{
 	{compare.Deletion, true, "tombstone", "are tombstones"},
-	{compare.NoID, true, "no_id", "have no {id}"},
 	{compare.Replaced, true, "replaced", "have the ID of another record, which may have replaced or deleted their effect"},
 	{compare.Old, true, "old", "are older than what retention has left in {to}"},
+	{compare.NoID, false, "no_id", "have no {id}. Only --allow-no-id lets them pass, as records of another kind"},
+	{compare.SharedID, false, "shared_id", "share their ID with a different record, so a loss and a duplicate could cancel out; " +
+		"choose a unique field, or add --distinct"},
 	{compare.OnBranch, false, "branch", "have their effect only in {branch}, which the readers of {to} do not see"},
 	{compare.MaybeRemoved, false, "retention", "have no effect, but retention may have removed it from {to}; {hint}"},
 	{compare.MaybeCompacted, false, "compaction", "have no effect, but compaction may have removed it from {to}; match by key"},
@@ -40,7 +42,7 @@ func (a *dataAudit) account(r compare.Result) dataLine {
 		Kind: "audit", From: a.From.String(), To: a.To.String(), Verdict: held, Records: r.Records, Effects: r.Effects,
 		Matched: r.Count[compare.Matched], Lost: len(r.Lost), Repeated: len(r.Repeated), Waiting: r.Count[compare.Waiting],
 		Old: r.Count[compare.Old], Doubtful: r.Count[compare.MaybeRepeated], Alone: r.Alone, Aborted: len(r.Aborted),
-		Missing: r.To.Missing, Notes: a.notes(r),
+		Missing: r.To.Missing, Notes: a.notes(r), isCompacted: r.To.Compacted,
 	}
 	hint := "try --from-time"
 	if !r.From.Unordered {
@@ -58,11 +60,12 @@ func (a *dataAudit) account(r compare.Result) dataLine {
 			line.First = a.From.Place(first)
 		}
 		l.Reasons, l.NotJudged = append(l.Reasons, line), l.NotJudged+line.Records
-		if !why.harmless && (why.outcome != compare.MaybeRepeated || !a.repeats) {
+		isAllowed := why.outcome == compare.MaybeRepeated && a.repeats || why.outcome == compare.NoID && a.noID
+		if !why.harmless && !isAllowed {
 			l.Verdict = auditUndecided
 		}
 	}
-	if r.Overtaken > 0 {
+	if r.Overtaken > 0 || a.mayBeRepeats(r) > 0 {
 		l.Verdict = auditUndecided
 	}
 	for _, s := range r.Stalled {
@@ -72,6 +75,14 @@ func (a *dataAudit) account(r compare.Result) dataLine {
 		l.Verdict = broken
 	}
 	return l
+}
+
+// mayBeRepeats returns how many effects have no known ID, unless the user has said that this does not matter.
+func (a *dataAudit) mayBeRepeats(r compare.Result) int {
+	if a.repeats || a.noID {
+		return 0
+	}
+	return r.To.Count[compare.Anonymous] + r.To.Count[compare.Unreadable]
 }
 
 func (a *dataAudit) notes(r compare.Result) (notes []string) {
@@ -88,6 +99,7 @@ func (a *dataAudit) notes(r compare.Result) (notes []string) {
 	add(r.To.Count[compare.Tombstone], "tombstones in %s are skipped", a.To)
 	add(r.To.Count[compare.Anonymous], "entries of %s have no %s, and are skipped", a.To, a.toID)
 	add(r.To.Count[compare.Unreadable], "entries of %s cannot be read, such as %v", a.To, r.To.Cause)
+	add(a.mayBeRepeats(r), "such entries may be repeated effects; if they are of another kind, add --allow-no-id")
 	add(int(r.Skipped), "files of %s are not read: they were written more than an hour before the first record", a.To)
 	notes = append(notes, a.tableNotes(r.To)...)
 	if len(r.Stalled) > 0 && a.group == "" && !a.from.isTable() && !r.To.Behind {

@@ -16,13 +16,14 @@ import (
 
 // dataFlags are the flags of an audit of existing data.
 type dataFlags struct {
-	from, to                          sideFlags
-	group, written, registry          string
-	save, export                      string
-	share                             shareFlag
-	repeats, distinct, withinIsStated bool
-	within, last, retention           period
-	show, most                        int
+	from, to                 sideFlags
+	group, written, registry string
+	save, export             string
+	share                    shareFlag
+	repeats, distinct, noID  bool
+	withinIsStated           bool
+	within, last, retention  period
+	show, most               int
 }
 
 // sideFlags name the records or the effects.
@@ -66,6 +67,7 @@ func (f *dataFlags) add(fl *pflag.FlagSet) {
 		"are not judged")
 	fl.BoolVar(&f.repeats, "allow-repeated", false, "end with status 0 if no record is lost")
 	fl.BoolVar(&f.distinct, "distinct", false, "one effect is enough for all records with the same ID")
+	fl.BoolVar(&f.noID, "allow-no-id", false, "records and effects without the ID are of another kind, and need no check")
 	fl.IntVar(&f.show, "show", 10, "how many lost and how many repeated records to name; -1 for all")
 	fl.StringVar(&f.save, "save", "", "write all lost and repeated records to this new file, as lines of JSON")
 	fl.IntVar(&f.most, "max-records", compare.DefaultMost, "how many records of each side to hold in memory")

@@ -47,6 +47,8 @@ type dataLine struct {
 	Stalled   []stallLine  `json:"stalled,omitempty"`
 	Notes     []string     `json:"notes,omitempty"`
 	WallS     float64      `json:"wall_s"`
+
+	isCompacted bool // so repeated effects may be gone
 }
 
 // reasonLine counts the records that are not judged for one reason.
@@ -69,11 +71,15 @@ func (l dataLine) text() string {
 	fmt.Fprintf(&b, "%s -> %s: %d records, %d effects, %.1f s\n", l.From, l.To, l.Records, l.Effects, l.WallS)
 	l.printFindings(&b)
 	l.printBins(&b)
+	effects := "exactly one effect"
+	if l.isCompacted {
+		effects = "at least one effect"
+	}
 	switch {
 	case l.Verdict == held && l.Matched == l.Records:
-		fmt.Fprintf(&b, "every record has exactly one effect: all %d\n", l.Records)
+		fmt.Fprintf(&b, "every record has %s: all %d\n", effects, l.Records)
 	case l.Verdict == held && l.Repeated == 0:
-		fmt.Fprintf(&b, "%d of %d records have exactly one effect\n", l.Matched, l.Records)
+		fmt.Fprintf(&b, "%d of %d records have %s\n", l.Matched, l.Records, effects)
 	case l.Verdict == auditUndecided:
 		b.WriteString("undecided: ")
 	}

@@ -71,7 +71,7 @@ func (a *dataAudit) open(ctx context.Context, dir string) (err error) {
 	within := time.Duration(a.within)
 	a.Audit = compare.Audit{
 		Within: within, Patience: within, Lag: within, Period: a.last > 0, Distinct: a.distinct, Most: a.most,
-		Retention: time.Duration(a.retention),
+		Retention: time.Duration(a.retention), AllowsNoID: a.noID,
 	}
 	if a.at, err = target.Find(dir); err != nil {
 		if !a.from.isTable() || !a.to.isTable() && !a.to.isFolder() {

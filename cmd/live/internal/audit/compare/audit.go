@@ -25,6 +25,8 @@ type Audit struct {
 	Period bool
 	// Distinct says that one effect is enough for all records with one ID.
 	Distinct bool
+	// AllowsNoID says that both sides may have entries without the ID, as in a topic with several kinds of record.
+	AllowsNoID bool
 	// Retention is how long To keeps each effect; 0 if the user has not said it.
 	Retention time.Duration
 	// Most is how many records each side may have.
@@ -129,9 +131,13 @@ func (a Audit) Run(ctx context.Context) (r Result, err error) {
 		if p.To.Behind {
 			return r, fmt.Errorf("%w: %s may get the rows that it lacks in a later version. Add --from-time", ErrStuck, a.To)
 		}
-		return a.judge(ctx, from, p)
+		r, err = a.judge(ctx, from, p)
+	} else {
+		r.Stalled, err = a.stalled(ctx, r, p)
 	}
-	r.Stalled, err = a.stalled(ctx, r, p)
+	if err == nil {
+		err = r.compareTwins(ctx, a.From)
+	}
 	return r, err
 }
 

@@ -69,13 +69,18 @@ func (j *judge) judge(records, effects []Entry) {
 		j.unexplained(effects)
 		return
 	}
+	before, id := j.Count[Matched], records[0].id
 	j.Count[Matched] += len(records)
-	id := records[0].id
-	switch extra := len(effects) - len(records) - count(j.From.earlier, id); {
+	earlier := withID(j.From.earlier, id)
+	switch extra := len(effects) - len(records) - len(earlier); {
 	case extra < 0:
 		j.tooFew(records, effects, min(-extra, len(records)))
 	case extra > 0 && extra > j.optional(id):
 		j.tooMany(records, effects)
+	}
+	oneEffectIsEnough := j.To.Distinct || j.To.Compacted
+	if matched := j.Count[Matched] - before; matched > 0 && len(records)+len(earlier) > 1 && !oneEffectIsEnough {
+		j.twins = append(j.twins, twins{records, earlier, matched})
 	}
 }
 
@@ -173,12 +178,17 @@ func (j *judge) excuse(e Entry, replaceable bool) Outcome {
 	return Lost
 }
 
-// unmatch gives another outcome to a record that was counted as matched.
-func (j *judge) unmatch(e Entry, outcome Outcome) {
-	j.Count[Matched]--
-	if j.Count[outcome]++; j.Count[outcome] == 1 || byTime(e, j.Example[outcome]) < 0 {
-		j.Example[outcome] = e
+// recount gives another outcome to a record that was counted as matched.
+func (r *Result) recount(e Entry, outcome Outcome) {
+	r.Count[Matched]--
+	if r.Count[outcome]++; r.Count[outcome] == 1 || byTime(e, r.Example[outcome]) < 0 {
+		r.Example[outcome] = e
 	}
+}
+
+// unmatch is recount, and also lists the record if it is lost or waits.
+func (j *judge) unmatch(e Entry, outcome Outcome) {
+	j.recount(e, outcome)
 	switch outcome {
 	case Lost:
 		j.Lost = append(j.Lost, e)

@@ -25,7 +25,14 @@ type memoryTopic struct {
 func (m *memoryTopic) String() string       { return "memory" }
 func (m *memoryTopic) Place(e Entry) string { return fmt.Sprint(e.Partition, "@", e.Offset) }
 
-func (m *memoryTopic) Lookup(context.Context, []Entry, func(Entry, Content) error) error { return nil }
+func (m *memoryTopic) Lookup(_ context.Context, entries []Entry, found func(Entry, Content) error) error {
+	for _, e := range entries {
+		if err := found(e, Content{}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
 func (m *memoryTopic) write(partition int, item Item) {
 	item.Partition, item.Offset = int32(partition), int64(len(m.logs[partition]))

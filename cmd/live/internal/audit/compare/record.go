@@ -11,7 +11,7 @@ import (
 
 // item returns what a record is for an audit.
 func (t *Topic) item(r *kgo.Record) Item {
-	item := Item{Entry: Entry{Offset: r.Offset, Partition: r.Partition, Second: second(r.Timestamp)}}
+	item := Item{Entry: Entry{Offset: r.Offset, Partition: r.Partition, Second: second(r.Timestamp)}, Digest: digest(r.Key, r.Value)}
 	var text string
 	switch t.ID.kind {
 	case byKey:

@@ -24,6 +24,7 @@ const (
 	Repeated
 	MaybeRepeated    // the other effects may belong to a record with the same ID that is gone
 	MaybeEarlier     // the missing effect may be that of a record with the same ID before the period
+	SharedID         // another record has its ID and other content, and may have got both effects
 	Deletion         // it is a tombstone
 	NoID             // it does not have the field, key or header
 	RecordUnreadable // its value cannot be decoded
@@ -67,6 +68,7 @@ type Result struct {
 	Alone int
 
 	backlogs map[int32]*Backlog
+	twins    []twins
 	plain    bool // no ID comes twice, and no effect is dated before its record
 }
 

@@ -174,10 +174,12 @@ func search(sorted []Entry, id uint64) (int, bool) {
 }
 
 // count returns how many entries have an ID.
-func count(sorted []Entry, id uint64) int {
+func count(sorted []Entry, id uint64) int { return len(withID(sorted, id)) }
+
+func withID(sorted []Entry, id uint64) []Entry {
 	at, _ := search(sorted, id)
 	of, _ := group(sorted[at:], id)
-	return len(of)
+	return of
 }
 
 // group splits all after the entries with this ID, which come first.

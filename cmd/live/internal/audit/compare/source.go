@@ -74,7 +74,9 @@ type Item struct {
 	Kind  Kind
 	Keyed bool  // the ID is also the key
 	Cause error // for Unreadable
-	text  string
+	// Digest is the same for records with the same key and value. Rows of a table all have another.
+	Digest uint32
+	text   string
 }
 
 // Kind says what an [Item] is.

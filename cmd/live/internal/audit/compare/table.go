@@ -131,7 +131,7 @@ func (t *Table) each(ctx context.Context, part Part, more string, take func(Item
 			return err
 		}
 		written, _ := strconv.ParseFloat(string(values[len(t.columns)]), 64) // 0 for null
-		item.Offset, item.Second = n, second(time.Unix(int64(written), 0))
+		item.Offset, item.Second, item.Digest = n, second(time.Unix(int64(written), 0)), uint32(n)
 		return take(item, values[len(values)-1])
 	})
 	if err != nil {

@@ -18,7 +18,7 @@ OVERTAKING = 3600  # seconds by which one partition is assumed to be ahead of an
 
 # Of the records with one ID, a missing effect is put down to the one whose outcome comes first.
 EXCUSES = ["waiting", "replaced", "old", "retention", "compaction", "right", "unreadable_effect", "lost"]
-HARMLESS = {"matched", "waiting", "replaced", "old", "tombstone", "no_id"}
+HARMLESS = {"matched", "waiting", "replaced", "old", "tombstone"}
 
 # The join: one row for each ID, with n records and m effects.
 IDS = """
@@ -27,6 +27,7 @@ select id,
   count_if(not record and present) m, count_if(not record and present and early) m_early,
   count_if(record and kind = 'uncommitted') n_open, count_if(not record and kind = 'uncommitted') m_open,
   count_if(record and kind = 'tombstone') n_deleted, count_if(not record and kind = 'tombstone') m_deleted,
+  min(digest) filter (where record and present) < max(digest) filter (where record and present) differ,
   min(second) filter (where not record and present) oldest, max(second) filter (where not record and present) newest,
   min(partition) filter (where record and present and not earlier) =
     max(partition) filter (where record and present and not earlier) one_partition
@@ -102,6 +103,12 @@ where nth = 1 and m > n + n_earlier + n_open + if({from[in_value]}, 0, greatest(
 union all
 select id, partition, offset, second, 0, if(kind = 'anonymous', 'no_id', kind)
 from items where record and not earlier and kind in ('tombstone', 'anonymous', 'unreadable')
+"""
+
+# The other records of an ID, if they are not alike: the loss of one and a duplicate of another would cancel out.
+SHARED = """
+select id, partition, offset, second, m effects, 'shared_id' outcome
+from records left anti join unmatched using (id, partition, offset) where differ
 """
 
 # Effects that name a position at which the topic has no committed record.
@@ -198,6 +205,9 @@ def find(spark: SparkSession, plan: Plan) -> DataFrame:
         **plan, **effects.asDict(), twins_usual=twins_usual, grouped=bool(plan["committed"]), never=NEVER,
         pending="branch" if plan["to"].get("unpublished") else "waiting", excuses=", ".join(map(repr, EXCUSES)),
     )).persist()
+    if not plan["to"]["distinct"] and not plan["to"]["compacted"]:
+        view(findings, "unmatched")
+        findings = findings.union(spark.sql(SHARED))
     if findings.where("outcome = 'old'").count() > plan["to"]["removed"]:  # retention cannot explain all of them
         return findings.replace("old", "retention", "outcome")
     return findings
@@ -219,10 +229,12 @@ def audit(spark: SparkSession, folder: str) -> dict[str, Any]:
     unrelated = spark.sql("select sum(m) > 0 and count_if(m > 0 and n > 0) = 0 from ids").first()[0]
     behind = [source["partitions"][int(p)]["begin"] - at for p, at in (plan["committed"] or {}).items() if at >= 0]
     overtaken = sum(n for n in behind if n > 1)  # by retention; one offset may be a transaction's marker
+    harmless = HARMLESS | {"no_id"} if plan["allows_no_id"] else HARMLESS
+    may_be_repeats = not plan["allows_no_id"] and items.where("not record and kind in ('anonymous', 'unreadable')").count()
     verdict = "held"
     if aborted or target["missing"] or outcomes.keys() & {"lost", "repeated"} and not unrelated:
         verdict = "broken"
-    elif stalled or overtaken or outcomes.keys() - HARMLESS or not outcomes["matched"]:
+    elif stalled or overtaken or may_be_repeats or outcomes.keys() - harmless or not outcomes["matched"]:
         verdict = "undecided"
     spark.catalog.clearCache()
     return {

@@ -29,13 +29,15 @@ type Plan struct {
 	Shares  int    `json:"shares"`
 	// Overdue is the second before which no record may still wait.
 	Overdue int64 `json:"overdue"`
+	// AllowsNoID is that of the audit.
+	AllowsNoID bool `json:"allows_no_id"`
 }
 
 // Prepare returns the plan in dir. If there is none, it makes one. Several processes may call it at once.
 func Prepare(ctx context.Context, a compare.Audit, dir, subject string, shares int) (p Plan, err error) {
 	path := filepath.Join(dir, "plan.json")
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-		fresh := Plan{ID: rand.Text()[:8], Subject: subject, Shares: shares}
+		fresh := Plan{ID: rand.Text()[:8], Subject: subject, Shares: shares, AllowsNoID: a.AllowsNoID}
 		if fresh.Plan, err = a.Plan(ctx); err != nil {
 			return p, err
 		}

@@ -23,6 +23,7 @@ type Row struct {
 	Second    int64  `parquet:"second"`
 	Keyed     bool   `parquet:"keyed"`
 	Earlier   bool   `parquet:"earlier"` // than the period that is judged
+	Digest    int64  `parquet:"digest"`
 }
 
 // rowGroup is how many rows are held in memory.
@@ -64,7 +65,7 @@ func (w writer) file(ctx context.Context, from compare.Source, x compare.Extent,
 		err := from.Scan(ctx, x, w.part, w.tell.Watch(from, x.Steps(w.part), func(items []compare.Item) error {
 			rows, n = rows[:0], n+len(items)
 			for _, i := range items {
-				rows = append(rows, Row{w.id(i), i.Kind.String(), i.Partition, i.Offset, int64(i.Second), i.Keyed, w.part.Earlier})
+				rows = append(rows, Row{w.id(i), i.Kind.String(), i.Partition, i.Offset, int64(i.Second), i.Keyed, w.part.Earlier, int64(i.Digest)})
 			}
 			_, err := out.Write(rows)
 			return err
