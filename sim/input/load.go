@@ -10,8 +10,8 @@ import (
 var errSeveralTopics = errors.New("there are samples for several topics: name the topic of each")
 
 // Load reads the samples of a hop. The test judges the records of one topic: the given one, or else that of the first
-// samples that are no lookup. own says that the caller makes these records: see [Source.Complete].
-func Load(all []Samples, topic string, own bool) (*Source, error) {
+// samples that are no lookup. own says that the caller makes these records: see [Source.Complete]. records is how many a run has.
+func Load(all []Samples, topic string, own bool, records int) (*Source, error) {
 	s := &Source{Topic: topic}
 	first := slices.IndexFunc(all, func(s Samples) bool { return !s.Lookup && (s.Topic == "" || s.Topic == topic) })
 	if first < 0 && topic == "" && !own {
@@ -34,7 +34,7 @@ func Load(all []Samples, topic string, own bool) (*Source, error) {
 	case own:
 		s.judged = []template{{keyed: true}}
 	default:
-		if err = s.loadJudged(judged); first >= 0 {
+		if err = s.loadJudged(judged, records); first >= 0 {
 			all = slices.Delete(slices.Clone(all), first, first+1)
 		}
 	}
@@ -53,14 +53,16 @@ func Load(all []Samples, topic string, own bool) (*Source, error) {
 			t.key = []byte("key-" + countMark)
 		}
 	}
+	s.choose(records)
 	return s, nil
 }
 
-func (s *Source) loadJudged(from Samples) (err error) {
+func (s *Source) loadJudged(from Samples, records int) (err error) {
 	if from.File == "" {
 		from.Value = cmp.Or(from.Value, DefaultValue)
 	}
 	s.judged, err = from.read()
+	s.judged = shortlist(s.judged, records)
 	for i := 0; err == nil && i < len(s.judged); i++ {
 		s.judged[i], err = s.judged[i].identified(from.ID, "")
 	}

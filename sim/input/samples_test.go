@@ -23,7 +23,7 @@ func second(t *testing.T, all ...input.Samples) string {
 			}
 		}
 	}
-	source, err := input.Load(all, "", false)
+	source, err := input.Load(all, "", false, 0)
 	if err == nil {
 		err = source.Bind("orders", nil)
 	}

@@ -18,17 +18,16 @@ import (
 
 // withSource reads the samples into h.source. They may name the input topic too.
 func (h Hop) withSource() (_ Hop, err error) {
-	h.source, err = input.Load(h.Input, h.Topic, h.makesRecords())
+	h.source, err = input.Load(h.Input, h.Topic, h.makesRecords(), h.Records)
 	t, wrong := request.Parse(h.Request)
 	secret.LearnSamples(t.Data()...)
 	if errors.Is(err, input.ErrNoID) && wrong == nil && t.HasID() {
 		// The samples have no place for an ID, but the request has one, as in its path. Put it into the key, which is never sent.
 		keyed := slices.Clone(h.Input)
 		keyed[0].ID = "key"
-		h.source, err = input.Load(keyed, h.Topic, h.makesRecords())
+		h.source, err = input.Load(keyed, h.Topic, h.makesRecords(), h.Records)
 	}
 	if err == nil {
-		h.source.Choose(h.Records)
 		h.Topic = h.source.Topic
 		err = h.source.Bind(h.source.Topic, h.schemas())
 	}

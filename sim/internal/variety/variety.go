@@ -19,16 +19,12 @@ import (
 //
 // The first records, as many as known, are left out, and their traits are not new.
 func Order(records []tap.Raw, known, n int) (order []int) {
-	traits := traitsOf(records)
-	having := make(map[string]int) // how many records have a trait that is still new
-	for _, trait := range slices.Concat(traits...) {
-		having[trait]++
-	}
+	traits, having := traitsOf(records) // having counts only the traits that are still new
 	taken := make([]bool, len(records))
 	take := func(i int) {
 		taken[i] = true
 		for _, trait := range traits[i] {
-			delete(having, trait)
+			having[trait] = 0
 		}
 	}
 	for i := range known {
@@ -47,7 +43,7 @@ func Order(records []tap.Raw, known, n int) (order []int) {
 	return order
 }
 
-func rarity(traits []string, having map[string]int) (sum float64) {
+func rarity(traits []int32, having []int) (sum float64) {
 	for _, trait := range traits {
 		if n := having[trait]; n > 0 {
 			sum += 1 / float64(n)
@@ -69,39 +65,52 @@ type column struct {
 	lowest, highest float64
 }
 
-func traitsOf(records []tap.Raw) [][]string {
-	fields, columns := make([][]field, len(records)), make(map[string]*column)
+// traitsOf returns the numbers of each record's traits, and how many records have each trait. A file may have millions of records, so
+// it keeps neither their fields nor a text for each.
+func traitsOf(records []tap.Raw) (traits [][]int32, having []int) {
+	columns := columnsOf(records)
+	usual := slices.DeleteFunc(slices.Collect(maps.Keys(columns)), func(path string) bool { return columns[path].count <= len(records)/2 })
+	numbers := make(map[string]int32)
+	traits = make([][]int32, len(records))
 	for i, r := range records {
-		fields[i] = fieldsOf(r)
-		for _, f := range fields[i] {
+		for _, trait := range describe(fieldsOf(r), columns, usual) {
+			if _, isKnown := numbers[trait]; !isKnown {
+				numbers[trait], having = int32(len(having)), append(having, 0)
+			}
+			traits[i] = append(traits[i], numbers[trait])
+			having[numbers[trait]]++
+		}
+	}
+	return traits, having
+}
+
+func columnsOf(records []tap.Raw) map[string]*column {
+	columns := make(map[string]*column)
+	for _, r := range records {
+		for _, f := range fieldsOf(r) {
 			if columns[f.path] == nil {
 				columns[f.path] = &column{values: make(map[any]bool), lowest: math.Inf(1), highest: math.Inf(-1)}
 			}
 			columns[f.path].add(f.value)
 		}
 	}
-	traits := make([][]string, len(records))
-	for i := range records {
-		for _, f := range fields[i] {
-			for _, trait := range columns[f.path].describe(f.value) {
-				traits[i] = append(traits[i], f.path+" "+trait)
-			}
-		}
-		traits[i] = append(traits[i], missing(fields[i], columns, len(records))...)
-		slices.Sort(traits[i])
-		traits[i] = slices.Compact(traits[i])
-	}
-	return traits
+	return columns
 }
 
-// missing returns a trait for each field that most records have, and this one lacks.
-func missing(fields []field, columns map[string]*column, records int) (traits []string) {
-	for path, c := range columns {
-		if c.count > records/2 && !slices.ContainsFunc(fields, func(f field) bool { return f.path == path }) {
+// describe returns the traits of a record, in order. To lack one of the usual paths, which most records have, is a trait too.
+func describe(fields []field, columns map[string]*column, usual []string) (traits []string) {
+	for _, f := range fields {
+		for _, trait := range columns[f.path].describe(f.value) {
+			traits = append(traits, f.path+" "+trait)
+		}
+	}
+	for _, path := range usual {
+		if !slices.ContainsFunc(fields, func(f field) bool { return f.path == path }) {
 			traits = append(traits, path+" missing")
 		}
 	}
-	return traits
+	slices.Sort(traits)
+	return slices.Compact(traits)
 }
 
 func (c *column) add(value any) {
