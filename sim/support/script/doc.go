@@ -3,5 +3,5 @@
 //
 // This package is not for users of Hopcheck.
 //
-// pipes.go is for the commands of a test, such as --sink and rules. strict.go is for a build. Both use edits.go.
+// pipes.go is for the commands of a test, such as --sink and rules. strict.go is for a build. Both use parse.go and edits.go.
 package script

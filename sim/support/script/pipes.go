@@ -24,9 +24,12 @@ const FailedInPipe = 125
 // These are no failures: a pipe that the next command has closed, as head does; the answer "no" of a command such as grep; a missing
 // file of a command such as cat with 2>/dev/null; and all in `a | b || true`.
 func Command(line string) []string {
-	file, err := syntax.NewParser().Parse(strings.NewReader(line), "")
-	if err != nil { // the shell reports the mistake
+	if !strings.Contains(line, "|") {
 		return []string{"sh", "-c", line}
+	}
+	file, err := parse(line)
+	if err != nil {
+		return []string{"sh", "-c", refusal(err)}
 	}
 	w := pipeWatcher{text: line}
 	syntax.Walk(file, w.visit)
@@ -103,8 +106,6 @@ func allowedStatuses(s *syntax.Stmt) []string {
 		return []string{"1"}
 	}
 	switch c := s.Cmd.(type) {
-	case *syntax.TestClause:
-		return []string{"1"}
 	case *syntax.CallExpr:
 		return allowedForCall(c, slices.ContainsFunc(s.Redirs, hidesErrors))
 	case *syntax.BinaryCmd:

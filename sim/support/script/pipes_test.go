@@ -51,6 +51,11 @@ func TestCommand(t *testing.T) {
 		"set -u; f() { echo $1 | cat; }; f a":      "a 0",
 		"cat <<E | tr a b\na | $(echo a | cat)\nE": "b | b 0",
 		"read a; echo $a | cat; cat | cat":         "first second 0",
+		"((cd . && false) | sort)":                 "125",
+		"time false | cat":                         "125",
+		"[[ a = a ]] && half | cat":                "2",
+		"half |& cat":                              "2",
+		"cat <(half) | cat":                        "2",
 		"echo 'a | b":                              "2",
 
 		"for i in a b; do [ $i = a ] && echo $i; done | cat": "a 0",

@@ -2,7 +2,6 @@ package script
 
 import (
 	"slices"
-	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
 )
@@ -14,9 +13,9 @@ const strictPreface = `set -e; hopcheck_return() { return "$1"; }; ` + pipeFunct
 // Strict returns a script for `sh -c` that ends at the first command that fails, with its status. A condition may fail, and so
 // may a command before || or after `set +e`.
 func Strict(text string) string {
-	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
-	if err != nil { // the shell reports the mistake
-		return "set -e; " + text
+	file, err := parse(text)
+	if err != nil {
+		return refusal(err)
 	}
 	if len(file.Stmts) == 0 {
 		return text
@@ -97,8 +96,6 @@ func afterTests(list *syntax.BinaryCmd) *syntax.Stmt {
 // isTest reports whether a statement only asks a question.
 func isTest(s *syntax.Stmt) bool {
 	switch c := s.Cmd.(type) {
-	case *syntax.TestClause:
-		return true
 	case *syntax.BinaryCmd:
 		return s.Negated || isTest(c.X) && isTest(c.Y)
 	case *syntax.CallExpr:

@@ -45,6 +45,8 @@ func TestStrict(t *testing.T) {
 		"[ a = b ] && echo a && echo b":         "end 0",
 		"[ a = a ] && bad && echo b":            "7",
 		"command -v no-such && echo a":          "end 0",
+		"((cd . && bad) | sort)":                "7",
+		"bad &> /dev/null && echo a":            "2",
 		"echo 'a":                               "2",
 	} {
 		for _, shell := range []string{"sh", "bash"} {
