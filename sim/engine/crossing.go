@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -13,10 +14,10 @@ import (
 // Crossing is a [tap.Crossing] that waits at the gate of a run.
 type Crossing struct {
 	*tap.Crossing
-	// Stops is the fault that asks the process to end after this crossing, and Dies the one that kills it. Nil:
-	// none.
-	Stops, Dies *schedule.Fault
+	// Dies is the fault that kills the process after this crossing, or nil.
+	Dies *schedule.Fault
 
+	stops   *schedule.Fault  // see [Crossing.TakeStop]
 	nth     int              // see schedule.Point; 0: not counted yet
 	faults  []schedule.Fault // that are still to strike here
 	verdict tap.Verdict
@@ -35,8 +36,25 @@ func (c *Crossing) Meet(life *Progress, plan *schedule.Plan) {
 	if plan != nil {
 		e := c.event()
 		e.Proc, e.Life = c.Life.Proc, c.Life.Number
-		c.faults = plan.Meet(e)
+		c.faults = stopBeforeDelay(plan.Meet(e))
 	}
+}
+
+// stopBeforeDelay lets a request be slow during the shutdown, whichever of the two faults a schedule has first.
+func stopBeforeDelay(faults []schedule.Fault) []schedule.Fault {
+	delay := slices.IndexFunc(faults, func(f schedule.Fault) bool { return f.Action.Do == schedule.Delay })
+	stop := slices.IndexFunc(faults, func(f schedule.Fault) bool { return f.Action.Do == schedule.Stop })
+	if delay >= 0 && stop > delay {
+		faults[delay], faults[stop] = faults[stop], faults[delay]
+	}
+	return faults
+}
+
+// TakeStop returns the fault that asks the process to end, once. Call it when the crossing has passed, and also when it has to wait:
+// the signal does not wait with it.
+func (c *Crossing) TakeStop() (f *schedule.Fault) {
+	f, c.stops = c.stops, nil
+	return f
 }
 
 // Spare removes the faults that are still to strike.
@@ -95,7 +113,7 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 			if a.For == 0 { // a later stop is recorded when it happens
 				run.Mark(model.Stop, f)
 			}
-			c.Stops = &f
+			c.stops = &f
 		case schedule.Lose:
 			run.Mark(model.Fault, f)
 			c.verdict = tap.Verdict{Do: tap.Lose}

@@ -40,8 +40,8 @@ func TestSeveral(t *testing.T) {
 	if c.Strike(waits{}) {
 		t.Error("the delay strikes twice")
 	}
-	if c.verdict.Do != tap.Lose || c.Dies == nil || c.Stops == nil {
-		t.Errorf("verdict %v, dies of %v, stops: %v", c.verdict, c.Dies, c.Stops)
+	if c.verdict.Do != tap.Lose || c.Dies == nil || c.stops == nil {
+		t.Errorf("verdict %v, dies of %v, stops: %v", c.verdict, c.Dies, c.stops)
 	}
 }
 

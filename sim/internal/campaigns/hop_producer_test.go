@@ -152,6 +152,50 @@ func TestProducersNotTested(t *testing.T) {
 	}
 }
 
+// flushingAtShutdown returns a service that answers first, and waits for its writes after SIGTERM, but only for some time.
+func flushingAtShutdown(limit time.Duration) sim.Hop {
+	h := ingesting(nil)
+	h.Run = func(ctx context.Context) error {
+		client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"))
+		if err != nil {
+			return err
+		}
+		var open atomic.Int32
+		err = ingesting(func(_ context.Context, _ *kgo.Client, r *kgo.Record) error {
+			open.Add(1)
+			go func() {
+				defer open.Add(-1)
+				_ = sendsToBoth(context.Background(), client, r)
+			}()
+			return nil
+		}).Run(ctx)
+		for until := time.Now().Add(limit); open.Load() > 0 && time.Now().Before(until); {
+			time.Sleep(10 * time.Millisecond)
+		}
+		return err
+	}
+	return h
+}
+
+func TestSlowAtShutdown(t *testing.T) {
+	faults := []schedule.Fault{
+		schedule.MustFault("stop program/0 life 1 at request Produce 1"), schedule.MustFault("delay program/0 life 1 request Produce 1 by 8s"),
+	}
+	for limit, loses := range map[time.Duration]bool{time.Second: true, 25 * time.Second: false} {
+		w, err := flushingAtShutdown(limit).World(t)
+		if err != nil {
+			t.Fatal(err)
+		}
+		res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: faults})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(res.Broken) > 0 != loses {
+			t.Errorf("with a limit of %v: %v", limit, res.Broken)
+		}
+	}
+}
+
 // TestSlowIsNotLost has a program whose second write rests for two minutes after an error, which runs without faults
 // do not show.
 func TestSlowIsNotLost(t *testing.T) {

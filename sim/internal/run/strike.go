@@ -12,21 +12,22 @@ import (
 // decide carries out the faults of the schedule for h, and lets it pass if it need not wait.
 func (r *run) decide(h *held) {
 	h.late = false
+	waits := false
 	if !h.Gone() {
 		plan := r.gate.plan
 		if r.gate.healed {
 			plan = nil
 		}
 		h.Meet(h.life.progress, plan)
-		if h.Strike(strike{r, h}) {
-			return
-		}
+		waits = h.Strike(strike{r, h})
 	}
-	r.gate.pass(h)
-	if h.Stops != nil {
-		r.stop(h.life, *h.Stops)
+	if !waits {
+		r.gate.pass(h)
 	}
-	if h.Dies != nil {
+	if f := h.TakeStop(); f != nil && !h.life.over {
+		r.stop(h.life, *f)
+	}
+	if h.Dies != nil && !waits {
 		// The crossing takes effect. If it is a response, the process acts on it until its next request, which is
 		// held here and never happens.
 		r.quiet()

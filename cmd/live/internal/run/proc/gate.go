@@ -215,6 +215,7 @@ func (g *Gate) decide(h *held) bool {
 	if !h.Gone() {
 		h.Meet(g.life, g.Plan)
 		if h.Strike(h) {
+			g.stop(h)
 			return false
 		}
 	}
@@ -230,9 +231,7 @@ func (g *Gate) decide(h *held) bool {
 	} else {
 		h.Release()
 	}
-	if h.Stops != nil {
-		g.stop(h)
-	}
+	g.stop(h)
 	if h.Dies != nil {
 		g.linger(h)
 		g.kill(*h.Dies, nil)
@@ -240,9 +239,12 @@ func (g *Gate) decide(h *held) bool {
 	return true
 }
 
-// stop asks this process to end, at once or as much later as the fault says.
+// stop asks this process to end if that fault has struck h, at once or as much later as the fault says.
 func (g *Gate) stop(h *held) {
-	f := *h.Stops
+	f := h.TakeStop()
+	if f == nil {
+		return
+	}
 	if f.Action.For == 0 {
 		g.Stop()
 		time.Sleep(actOnIt) // or a quick program would finish its work before the signal arrives
@@ -251,7 +253,7 @@ func (g *Gate) stop(h *held) {
 	time.AfterFunc(f.Action.For, func() {
 		g.put(arrival{do: func() {
 			if g.Plan != nil { // faults have not ended
-				h.Mark(model.Stop, f)
+				h.Mark(model.Stop, *f)
 				g.Stop()
 			}
 		}})

@@ -174,6 +174,27 @@ func TestDelay(t *testing.T) {
 	}
 }
 
+// TestSignalDoesNotWaitWithCall has a call that is slow during the shutdown, in both orders of the faults.
+func TestSignalDoesNotWaitWithCall(t *testing.T) {
+	const stop, delay = "stop p/0 life 1 at call put 1", "delay p/0 life 1 call put 1 by 10m"
+	for _, faults := range [][]string{{stop, delay}, {delay, stop}} {
+		b := newBench(t, faults...)
+		late := make(chan error, 1)
+		go func() { late <- b.put("late") }()
+		<-b.fired
+		if err := b.put("other"); err != nil {
+			t.Fatal(err)
+		}
+		if want := []string{"stop", "delay", "stopped"}; !slices.Equal(b.asked, want) {
+			t.Errorf("asked for %q, want %q", b.asked, want)
+		}
+		b.gate.Heal()
+		if err := <-late; err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // TestOutside has the supervisor do what a process cannot do to itself, before the event
 // passes, and the stop after it.
 func TestOutside(t *testing.T) {
