@@ -48,7 +48,8 @@ func TestAuditFiles(t *testing.T) {
 		{0, all, "f", []string{"f", a + b + c, "g", a}},
 		{0, all, "link", []string{"d/f", a + b, "link", "->d", "d/latest", "->f", "d/more", "->../e", "e/f", c}},
 		{0, all, "", []string{"id=a/f", "{}", "id=%C3%B6/f", "{}", "f", b}},
-		{0, all, "", []string{"f.csv", "Orders;\r\nid;n\r\na ;1\r\nb;2\r\n\xf6;3\r\n;6\r\n"}},
+		{0, all, "", []string{"f.csv", "Orders;\r\nid;n\r\na ;1\r\nb;2\r\n\xf6;3\r\n"}},
+		{4, "1 such entries may be repeated", "", []string{"f.csv", "id;n\na;1\nb;2\nö;3\n;6\n"}},
 		{4, "changed the ID to 4,7E+15", "", []string{"f.csv", "id;n\na;1\nb;2\n4,7E+15;3\n"}},
 		{3, "f: line 2: JSON that is cut off", "", []string{"f", a + "\n" + `{"id":"b"` + "\n" + c}},
 		{3, "Delta", "", []string{"f", a, "_delta_log/0.json", "{}"}},
@@ -135,7 +136,7 @@ func TestAuditTables(t *testing.T) {
 	o.send("in", 0, 0, "abc")
 	o.commit()
 	o.expect(1, "1 matched, 1 lost, 1 repeated", "--group=g", "--to", url, `--to-table=public."Bills"`)
-	o.expect(0, "all 3", "--to=", `--to-query=select * from "Bills";`, "--to-id=json:body.ref")
+	o.expect(0, "all 3", "--to=", `--to-query=select * from "Bills";`, "--to-id=json:body.ref", "--allow-no-id")
 	o.expect(3, "read-only", "--to=", "--to-query=select nextval('s') id")
 	o.expect(3, "no column x, but id, at", "--to=", "--to-table=outbox", "--to-id=column:x")
 	o.expect(4, "needs SELECT", "--to", url+"&role=guest", `--to-table="Bills"`)

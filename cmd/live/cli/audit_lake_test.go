@@ -30,13 +30,13 @@ func (o orders) lakeTable(name string) (dir, to string, rows int) {
 	o.must(os.CopyFS(dir, files))
 	var want struct {
 		Current string
-		Rows    []json.RawMessage
+		Rows    []map[string]json.RawMessage
 	}
 	text, err := fs.ReadFile(files, "want.json")
 	o.must(err)
 	o.must(json.Unmarshal(text, &want))
-	for _, row := range want.Rows {
-		o.put(kgo.Record{Topic: "in", Value: row, Timestamp: time.Now().Add(-time.Hour)})
+	for _, row := range want.Rows { // some share an ID. Their records are alike, so the audit counts them
+		o.put(kgo.Record{Topic: "in", Value: fmt.Appendf(nil, `{"id":%s}`, row["id"]), Timestamp: time.Now().Add(-time.Hour)})
 	}
 	if o.commit(); want.Current != "" {
 		to += "/metadata/" + want.Current

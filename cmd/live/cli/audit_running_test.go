@@ -99,7 +99,7 @@ func TestAuditSkips(t *testing.T) {
 	o.commit()
 	o.expect(1, "2 matched, 1 lost, 0 repeated, 0 waiting, 2 not judged\nnot judged: 1 records are tombstones", "--group=g")
 	o.send("out", 0, 0, "b")
-	o.expect(0, "3 of 5 records have exactly one effect", "--group=g", "--last=7d", "--show=-1")
+	o.expect(0, "3 of 5 records have exactly one effect", "--group=g", "--last=7d", "--show=-1", "--allow-no-id")
 	o.put(kgo.Record{Topic: "in", Key: []byte("\x1b[31m\n"), Value: []byte("\x00\x00\x00\x00\x07\x02d")})
 	o.commit()
 	o.expect(4, "1 records cannot be read: in/0@5: the value is not JSON", "--group=g")
