@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -12,14 +13,16 @@ import (
 type Meter struct {
 	run           budget.Run
 	writes, bytes int64
+	largestInput  int64
 	// Nothing ranges over these maps or deletes from them: that would draw random numbers in a simulation.
 	requests map[int64]int64     // the size of each Produce request, by its Seq
 	places   map[[2]string]int64 // the size of what was last written, by sink and place
+	repeats  map[[2]string]int64 // the requests that have written an ID, by sink and ID
 }
 
 // NewMeter returns that of a run without input. Call it outside of a simulation.
 func NewMeter() *Meter {
-	return &Meter{requests: make(map[int64]int64), places: make(map[[2]string]int64)}
+	return &Meter{requests: make(map[int64]int64), places: make(map[[2]string]int64), repeats: make(map[[2]string]int64)}
 }
 
 // Expect adds records and requests to the input of the run, and so raises its budgets.
@@ -27,6 +30,7 @@ func (m *Meter) Expect(inputs []Input, requests int) {
 	m.run.InputRecords += int64(len(inputs) + requests)
 	for _, in := range inputs {
 		m.run.InputBytes += int64(in.size())
+		m.largestInput = max(m.largestInput, int64(in.size()))
 	}
 }
 
@@ -40,11 +44,15 @@ func (m *Meter) Apply(e *model.Event) error {
 		return nil
 	}
 	m.run.Time = e.At
-	over := budget.Writes.For(m.run)
-	if m.writes <= over.Size {
-		if over = budget.Written.For(m.run); m.bytes <= over.Size {
-			return nil
-		}
+	over := budget.Repeats.For(m.run)
+	over.Size += m.largestInput
+	switch repeats := m.countRepeats(e, sink); {
+	case m.writes > budget.Writes.For(m.run).Size:
+		over = budget.Writes.For(m.run)
+	case m.bytes > budget.Written.For(m.run).Size:
+		over = budget.Written.For(m.run)
+	case repeats <= over.Size:
+		return nil
 	}
 	return budget.End("a run is %w: for %d input records, the program has made %s writes with %s, the last by %s to %s. Does it write in a loop?",
 		over, m.run.InputRecords, budget.Count.Text(m.writes), budget.Bytes.Text(m.bytes), e.Proc, model.Printable(sink))
@@ -64,6 +72,19 @@ func (m *Meter) count(e *model.Event) (sink string) {
 		return m.countCall(e)
 	}
 	return ""
+}
+
+// countRepeats adds a request for each ID that it writes, and returns the highest of their counts. A loop of single writes is slow, so it
+// would take minutes to use up the budget for all writes.
+func (m *Meter) countRepeats(e *model.Event, sink string) (most int64) {
+	var ids []string
+	eachID(e, func(_, id string) { ids = append(ids, id) })
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		m.repeats[[2]string{sink, id}]++
+		most = max(most, m.repeats[[2]string{sink, id}])
+	}
+	return most
 }
 
 func (m *Meter) countRecords(e *model.Event, bytes int64) (sink string) {
@@ -91,11 +112,12 @@ func (m *Meter) countCall(e *model.Event) (sink string) {
 }
 
 // Printed returns the result of [budget.End] if a run has printed too much by some time. proc is the process to name.
-func (m *Meter) Printed(bytes int64, at time.Duration, proc string) error {
+func (m *Meter) Printed(bytes, lines int64, at time.Duration, proc string) error {
 	run := m.run
 	run.Time = at
-	if log := budget.Log.For(run); bytes > log.Size {
-		return budget.End("a run is %w: %s has printed %s in %v. Does it log in a loop?", log, proc, budget.Bytes.Text(bytes), at.Round(time.Second))
+	if log := budget.Log.For(run); max(bytes, lines*budget.ShortestLine) > log.Size {
+		return budget.End("a run is %w: %s has printed %s lines with %s in %v. Does it log in a loop?",
+			log, proc, budget.Count.Text(lines), budget.Bytes.Text(bytes), at.Round(time.Second))
 	}
 	return nil
 }

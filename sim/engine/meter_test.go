@@ -26,6 +26,13 @@ func TestMeter(t *testing.T) {
 			return []model.Event{{At: time.Duration(n) * apart, Kind: model.Return, Op: op, Key: fmt.Sprint(n % keys), Bytes: bytes, Outcome: model.Done}}
 		}
 	}
+	insert := func(ids int, apart time.Duration) func(int) []model.Event {
+		return func(n int) []model.Event {
+			events := call("insert", 1, 0, apart)(n)
+			events[0].Parts = []model.Part{{Records: []model.Record{{ID: fmt.Sprint(n % ids)}}}}
+			return events
+		}
+	}
 	blind := func(int) []model.Event {
 		return []model.Event{{Kind: model.Request, Op: "Produce", Note: "acks=0", Parts: []model.Part{{Records: make([]model.Record, 1000)}}}}
 	}
@@ -39,6 +46,10 @@ func TestMeter(t *testing.T) {
 		"produces large records":         {40, 20, 1000, produce(1, megabyte, model.Done), "written data"},
 		"never completes an upload":      {40, 20, 1000, call("upload-part", 1, 5*megabyte, 0), "written data"},
 		"puts new objects":               {40, 20, 1000, call("put", 1000, megabyte, 0), "written data"},
+		"inserts one record in a loop":   {40, 20, 4000, insert(1, time.Millisecond), "writes for one record"},
+		"inserts many rows for each":     {40, 20, 60_000, insert(40, 0), ""},
+		"inserts each item of an order":  {40, 100_000, 10_000, insert(1, 0), ""},
+		"saves a snapshot each second":   {40, 20, 100_000, insert(1, time.Second), ""},
 		"replaces one object":            {40, 20, 1000, call("put", 1, megabyte, 0), ""},
 		"repeats a refused batch":        {40, 20, 2000, produce(500, megabyte, model.NotDone), ""},
 		"polls":                          {40, 20, 200_000, call("select", 1, 0, 0), ""},
@@ -64,10 +75,13 @@ func TestMeter(t *testing.T) {
 
 func TestLogBudgetGrowsWithTheClock(t *testing.T) {
 	const gigabyte = 1_000_000_000
-	if err := NewMeter().Printed(gigabyte, time.Hour, "program/0"); err != nil {
+	if err := NewMeter().Printed(gigabyte, 1, time.Hour, "program/0"); err != nil {
 		t.Errorf("in an hour: %v", err)
 	}
-	if err := NewMeter().Printed(gigabyte, time.Minute, "program/0"); err == nil {
+	if err := NewMeter().Printed(gigabyte, 1, time.Minute, "program/0"); err == nil {
 		t.Error("no error in a minute")
+	}
+	if err := NewMeter().Printed(4_000_000, 2_000_000, time.Minute, "program/0"); err == nil {
+		t.Error("no error for short lines")
 	}
 }

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"bytes"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -16,13 +17,14 @@ func (r *run) measure(e *model.Event) {
 }
 
 // measureLog ends the run when it has printed too much. The errors of a dead process are no part of its log.
-func (r *run) measureLog(l *life, bytes int) {
+func (r *run) measureLog(l *life, text []byte) {
 	isAlive := l.tap.Alive()
 	r.mu.Lock()
 	if isAlive {
-		r.logged += int64(bytes)
+		r.logged += int64(len(text))
+		r.loggedLines += int64(bytes.Count(text, []byte("\n")))
 	}
-	err := r.meter.Printed(r.logged, time.Since(r.gate.start), l.tap.Proc)
+	err := r.meter.Printed(r.logged, r.loggedLines, time.Since(r.gate.start), l.tap.Proc)
 	r.mu.Unlock()
 	if err != nil {
 		r.failed(err)

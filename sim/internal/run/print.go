@@ -20,7 +20,7 @@ func (r *run) prints(owner uint64, text []byte) {
 	if l == nil {
 		return // of an earlier run
 	}
-	r.measureLog(l, len(text))
+	r.measureLog(l, text)
 	for line := range strings.Lines(string(text)) {
 		r.mu.Lock()
 		if l.muted {

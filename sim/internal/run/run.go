@@ -104,13 +104,14 @@ type run struct {
 	meter    *engine.Meter  // under mu
 	kills    map[string]int // crashes by boundary event, "after request OffsetCommit"
 
-	mu      sync.Mutex
-	lives   []*life
-	printed int       // lines
-	logged  int64     // bytes
-	spinner []uintptr // the stack of the first goroutine that spun while its process lived
-	fed     bool
-	feeder  *kgo.Client // nil: no input
+	mu          sync.Mutex
+	lives       []*life
+	printed     int   // lines
+	logged      int64 // bytes
+	loggedLines int64
+	spinner     []uintptr // the stack of the first goroutine that spun while its process lived
+	fed         bool
+	feeder      *kgo.Client // nil: no input
 
 	away   time.Time            // until then, the brokers are down; under mu
 	backAt map[string]time.Time // until then, a program stays down; under mu

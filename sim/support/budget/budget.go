@@ -19,15 +19,22 @@ const mib, gib = 1 << 20, 1 << 30
 // The sizes of [Unpacked] and [Layers], as constants.
 const UnpackedBytes, MostLayers = 256 * mib, 8
 
+// ShortestLine is how many bytes a line counts for in [Log]. A loop that prints short lines takes long to print many bytes.
+const ShortestLine = 100
+
 // The budgets.
 var (
 	Log = Budget{
-		Name: "the log", Counts: "what all processes of a run print", Unit: Bytes,
+		Name: "the log", Counts: "what all processes of a run print, but at least 100 bytes for each line", Unit: Bytes,
 		Size: 64 * mib, PerInputRecord: 32 << 10, PerInputByte: 10, PerSecond: mib,
 	}
 	Writes = Budget{
 		Name: "writes", Counts: "the records, rows, objects and HTTP writes of a run that the servers accept",
 		Size: 50_000, PerInputRecord: 500, PerSecond: 5,
+	}
+	Repeats = Budget{
+		Name: "writes for one record", Counts: "the accepted requests that write one ID to one sink. Each byte of the largest input record adds one",
+		Size: 3000, PerInputRecord: 4, PerSecond: 5,
 	}
 	Written = Budget{
 		Name: "written data", Counts: "the size of these writes as they are sent, without objects that were replaced or deleted", Unit: Bytes,
@@ -50,7 +57,7 @@ var (
 
 // All returns the budgets, for the manual.
 func All() []Budget {
-	return []Budget{Log, Writes, Written, Unpacked, Batch, Rows, CSVRow, Layers, Nesting, Disk}
+	return []Budget{Log, Writes, Repeats, Written, Unpacked, Batch, Rows, CSVRow, Layers, Nesting, Disk}
 }
 
 // Budget is a limit. It is also the error for what is over that limit.

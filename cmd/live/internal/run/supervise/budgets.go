@@ -1,8 +1,10 @@
 package supervise
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"io"
 	"math"
 	"os"
 	"path/filepath"
@@ -32,10 +34,29 @@ type usage struct {
 	over   error
 }
 
-// lifeLog is the log of a life. It is a file to which the program writes directly, so only its size shows how much that is.
+// lifeLog is the log of a life. It is a file to which the program writes directly, so only the file shows how much that is.
 type lifeLog struct {
 	replica, path string
-	bytes         int64 // the most that it has had
+	bytes, lines  int64 // the most that it has had
+}
+
+// measure counts what is new in the file. A log that is gone does not grow.
+func (l *lifeLog) measure() {
+	info, err := os.Stat(l.path)
+	if err != nil || info.Size() <= l.bytes {
+		return
+	}
+	if file, err := os.Open(l.path); err == nil {
+		defer file.Close()
+		_, _ = io.Copy(l, io.NewSectionReader(file, l.bytes, info.Size()-l.bytes)) // the size counts anyway
+	}
+	l.bytes = info.Size()
+}
+
+// Write counts the lines of a new part.
+func (l *lifeLog) Write(text []byte) (int, error) {
+	l.lines += int64(bytes.Count(text, []byte("\n")))
+	return len(text), nil
 }
 
 func newUsage(o Options) *usage {
@@ -74,18 +95,16 @@ func (u *usage) apply(e *model.Event) {
 }
 
 func (u *usage) checkLogs() error {
-	var all int64
+	var size, lines int64
 	var largest lifeLog
 	for i := range u.logs {
 		log := &u.logs[i]
-		if info, err := os.Stat(log.path); err == nil {
-			log.bytes = max(log.bytes, info.Size())
-		}
-		if all += log.bytes; log.bytes > largest.bytes {
+		log.measure()
+		if size, lines = size+log.bytes, lines+log.lines; log.bytes > largest.bytes {
 			largest = *log
 		}
 	}
-	return u.meter.Printed(all, proc.Now()-u.began, largest.replica)
+	return u.meter.Printed(size, lines, proc.Now()-u.began, largest.replica)
 }
 
 // watchUsage kills the processes and calls end as soon as the run is over a budget. It does not wait.
