@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // These values are valid JSON, and many columns refuse them. Each is odd enough to mark its record.
@@ -55,12 +56,24 @@ func (p Plan) spoilings(in engine.Input) []spoiling {
 	return append(first, long...)
 }
 
+// recordsToSpoil returns how many records are needed so that each field of a record gets each of its values.
+func (p Plan) recordsToSpoil(in engine.Input) int {
+	ways := make(map[[2]string]bool)
+	for _, s := range p.spoilings(in) {
+		ways[[2]string{s.path, s.with}] = true
+	}
+	return 2 * len(ways)
+}
+
 // spoil changes every second record, until each field has had each of its values, and reports whether it has changed any.
 // A record gets only one: a program that rejects it for its type would never store its text.
 func (p Plan) spoil(all []engine.Input) bool {
-	const within = 400 // records. A flood would take long to search
 	done := make(map[[2]string]bool)
-	for i := 1; i < min(len(all), within); i += 2 {
+	if p.Shape == schedule.Flood { // it would take long to search, and the other runs have all fields
+		const searched = 400
+		all = all[:min(len(all), searched)]
+	}
+	for i := 1; i < len(all); i += 2 {
 		in := &all[i]
 		for _, s := range p.spoilings(*in) {
 			if way := [2]string{s.path, s.with}; in.Kind == "" && !done[way] {

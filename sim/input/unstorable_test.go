@@ -23,6 +23,12 @@ func TestUnstorable(t *testing.T) {
 			t.Errorf("record %d, of class %q: %.80s", n, class, text)
 		}
 	}
+	if err := p.Check(); err != nil {
+		t.Error(err)
+	}
+	if value = `{"id":%q,"a":"x","b":"y","c":"z"}`; p.Check() == nil {
+		t.Error("too few records for all fields are accepted")
+	}
 	if value = `{"id":%q}`; p.Check() == nil {
 		t.Error("records that cannot be changed are accepted")
 	}
