@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -20,7 +21,7 @@ import (
 )
 
 // withoutCommits is a program that "serves" requests, "sells" by a sequence of them, or else keeps its offsets in a folder. If it is "early", it answers
-// or saves before the broker has the record.
+// or saves before the broker has the record. If it serves "once", it refuses all requests after an error.
 func withoutCommits(servers string, words []string) error {
 	ctx, early := context.Background(), slices.Contains(words, "early")
 	client, err := kgo.NewClient(kgo.SeedBrokers(servers), kgo.DefaultProduceTopic("invoices"))
@@ -28,11 +29,13 @@ func withoutCommits(servers string, words []string) error {
 		return err
 	}
 	if words[0] == "serves" {
+		var hasGivenUp atomic.Bool
 		return http.ListenAndServe("127.0.0.1:"+os.Getenv("PORT"), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			body, _ := io.ReadAll(r.Body)
 			if early {
 				client.Produce(ctx, kgo.SliceRecord(body), nil)
-			} else if client.ProduceSync(ctx, kgo.SliceRecord(body)).FirstErr() != nil {
+			} else if hasGivenUp.Load() || client.ProduceSync(ctx, kgo.SliceRecord(body)).FirstErr() != nil {
+				hasGivenUp.Store(slices.Contains(words, "once"))
 				w.WriteHeader(http.StatusServiceUnavailable)
 			}
 		}))
@@ -69,6 +72,18 @@ func wantClaim(t *testing.T, broken string, command []string, flags ...string) {
 		t.Fatalf("want %q broken: status %d, %+v, %s", broken, status, l, stderr)
 	}
 	t.Logf("%d runs, %.0f s %s %v %q\n%s", l.Runs, l.WallS, l.Witness, l.Answers, l.Warnings, l.Table)
+}
+
+func TestExecServiceMustAcceptRequestsAgain(t *testing.T) {
+	effort.WholeOnly(t)
+	t.Parallel()
+	plan := scheduleWith(t, "late-requests 4\nerror program/0 life 1 request Produce 2 INVALID_RECORD")
+	for program, want := range map[string]int{"serves": 0, "serves once": exit.Broken} {
+		l, stderr, status := runExec(t, consumerThat(t, "uncommitted "+program), "--request", "POST /orders", "--records", "8", "--rest", "2s", "--schedule", plan)
+		if status != want || want != 0 && !strings.Contains(l.Witness, "had accepted no new request") {
+			t.Errorf("%s: status %d, %+v, %s", program, status, l, stderr)
+		}
+	}
 }
 
 // TestExecAtRest has a rest that is too short for a busy machine, so it has only a wrong program. TestExecProducers
