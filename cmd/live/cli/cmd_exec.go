@@ -121,7 +121,11 @@ func (p *program) execCommand() *cobra.Command {
 				return t.RunAsWorker(c.Context(), open)
 			}
 			talk := p.openConsole(filepath.Join(t.Out, logFile), t.WaitStatus.Longest)
-			talk.printed = len(several.warnings) + len(several.builds(c.Flags().Lookup("build").Value.String()))
+			talk.printed = len(several.builds(c.Flags().Lookup("build").Value.String()))
+			for _, text := range several.warnings {
+				talk.note(text)
+			}
+			t.Start.Omissions = several.omissions
 			if err = open(nil); err != nil {
 				err = p.endExec(c.Context(), &t, nil, t.WithGuesses(err), nil)
 			} else {

@@ -36,7 +36,7 @@ func TestComposeAddresses(t *testing.T) {
 					t.Errorf("the program has not used %s", server)
 				}
 			}
-			if mustRun(t, "test", "-s", overlaps); strings.Contains(fmt.Sprint(l.Warnings), "beside other runs") {
+			if mustRun(t, "test", "-s", overlaps); strings.Contains(fmt.Sprint(l.Bounds), "beside other runs") {
 				t.Errorf("runs have disturbed each other")
 			}
 		})

@@ -14,11 +14,11 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/options"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
 )
 
 // Where a repository has the options of `live exec`, and its saved schedules.
@@ -46,8 +46,7 @@ func (p *program) withConfig(c *cobra.Command, t *exec.Program, o *campaign.Opti
 		if _, err := os.Stat(usualConfig); err == nil && len(args) == 0 {
 			_ = fl.Set("config", cmp.Or(*path, usualConfig))
 		} else if err == nil && !fl.Changed("config") {
-			several.warnings = []string{fmt.Sprintf("%s is not used, because the command line names a program. To use its claims and "+
-				"settings, add --config %[1]s. To ignore it without this warning, add --config ''", usualConfig)}
+			several.omissions = []cover.Omission{{What: "the claims and settings of " + usualConfig, Why: "--config " + usualConfig, Kind: cover.NeedsSetting}}
 		}
 		if p.commandIsInFile = len(args) == 0; *path != "" {
 			if args, err = readConfig(c, *path, args, several); err != nil {
@@ -58,11 +57,6 @@ func (p *program) withConfig(c *cobra.Command, t *exec.Program, o *campaign.Opti
 		}
 		if err := cmp.Or(placeFlags(fl), several.findDir()); err != nil {
 			return exit.Wrong("%w", err)
-		}
-		if !clock.Jumps() { // else the process that started this one has said it
-			for _, text := range several.warnings {
-				fmt.Fprintln(p.err, "live: warning:", text)
-			}
 		}
 		if len(args) == 0 && !several.whole() {
 			return exit.Wrong("no program: live exec -- python billing.py, or `command:` in %s", cmp.Or(*path, usualConfig))

@@ -67,6 +67,7 @@ func (f *databaseFlags) openAll(ctx context.Context, t *exec.Program, o campaign
 		!slices.ContainsFunc([]string{"postgres", "mysql", "mongodb"}, f.flags.Changed) {
 		err = exit.Wrong("--first-rows needs --postgres, --mysql or --mongodb, with the schema or with \"empty\"")
 	}
+	t.Start.Omissions = append(t.Start.Omissions, all.Omissions...)
 	for _, line := range all.Said {
 		fmt.Fprintln(os.Stderr, "live:", line)
 	}

@@ -30,6 +30,8 @@ type pipeline struct {
 	dir     string // of that one, or of --dir
 	// warnings and guesses are those of the file.
 	warnings, guesses []string
+	// omissions say that there is a file which is not used.
+	omissions []cover.Omission
 }
 
 // member is one of them. Its keys are read as flags.

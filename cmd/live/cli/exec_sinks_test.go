@@ -58,6 +58,7 @@ func TestExecSinks(t *testing.T) {
 		"stated rows":     {"bills:a bills:a commit", "after", []string{"--claim", "exactly-once", "--rows", "bills=1"}, exit.Broken, "2 effects"},
 		"dead letters":    {"orders.dlq:a commit", "after", nil, exit.Undecided, "all records are dead letters"},
 		"count":           {"count commit", "before", []string{"--sink", "cat $HOPCHECK_DIR/count"}, exit.Broken, "is 11; without faults it is 10"},
+		"stale sum":       {"bills:a commit", "before", []string{"--sink", "echo 17"}, exit.Undecided, "Add --reset"},
 		"bad statement":   {"commit", "after", []string{"--rows", "bills"}, exit.Misused, "want SINK=N"},
 		"too many":        {"commit", "after", []string{"--replicas", "5000"}, exit.Misused, "--replicas is 5000: want 1 to"},
 	} {

@@ -2,8 +2,8 @@ package exec
 
 import (
 	"context"
+	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/round"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -30,6 +31,7 @@ type faultCampaign struct {
 
 	firstBaselineRun          *runResult // without faults, at the usual pace
 	historyOfNewConsumerGroup *model.History
+	omissions                 []cover.Omission
 }
 
 func newFaultCampaign(env *testEnv, from discoveryResult) *faultCampaign {
@@ -84,11 +86,15 @@ func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campa
 		return nil
 	}
 	out, err = testFailedCellsFirst(ctx, c.env.config, subject, o)
-	if err == nil {
-		c.addWarnings(out)
-		out.Took = clock.RealSince(c.env.beganAt) // with the runs without faults
+	if err != nil {
+		return out, err
 	}
-	return out, err
+	if question := c.openQuestion(); question != "" && out.Failure == nil {
+		return nil, exit.With(exit.Undecided, fmt.Errorf("%w: %s", sim.ErrNotTested, question))
+	}
+	c.addBounds(out)
+	out.Took = clock.RealSince(c.env.beganAt) // with the runs without faults
+	return out, nil
 }
 
 // removeRunFilesExceptFailure removes the files of all runs but the one that an outcome reports. out may be nil.
@@ -146,12 +152,20 @@ func (c *faultCampaign) confirmFirstBaselineRun(ctx context.Context) (err error)
 func (c *faultCampaign) extendInputPastCommitInterval(ctx context.Context) error {
 	const maxRecords = 1000
 	writes := c.firstBaselineRun.Writes
-	needed := min(int((writes.FirstWriteToCommit+time.Second)/writes.TimePerRecord), maxRecords)
+	needed := int((writes.FirstWriteToCommit + time.Second) / writes.TimePerRecord)
 	commitsByTimer := min(writes.LastWriteToCommit, writes.FirstWriteToCommit) >= time.Second
 	if writes.WritesVisibleInRequests || !commitsByTimer || needed <= c.discovered.RecordsPerRun {
 		return nil
 	}
-	c.discovered.RecordsPerRun = needed
+	if needed > maxRecords {
+		c.omissions = append(c.omissions, cover.Omission{
+			What: "a commit by timer while records are in work", Why: fmt.Sprint("--records ", needed), Kind: cover.NeedsSetting,
+		})
+	}
+	if c.discovered.RecordsPerRun >= maxRecords {
+		return nil
+	}
+	c.discovered.RecordsPerRun = min(needed, maxRecords)
 	return c.replaceBaseline(ctx)
 }
 
@@ -246,24 +260,34 @@ func (c *faultCampaign) consumerStopsInSoloReplay(ctx context.Context, first *ca
 	return err == nil && alone.EndedEarlyOnConsumerStop
 }
 
-// addWarnings adds to an outcome what the runs have shown beside their verdicts.
-func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
+// openQuestion says why runs that have held may hide a loss or a duplicate, or returns "".
+func (c *faultCampaign) openQuestion() string {
+	switch state := &c.env.crossRun; {
+	case state.sinkHasStaleRows.Load():
+		return staleRowsQuestion
+	case state.replicationNeverAcked.Load():
+		return unconfirmedStreamQuestion
+	}
+	return ""
+}
+
+// addBounds adds to an outcome what the runs have shown beside their verdicts.
+func (c *faultCampaign) addBounds(out *campaign.Outcome) {
 	state := &c.env.crossRun
 	if out.Table != nil { // runs with committed offsets do not show where a new group starts
 		out.Table.Settings.See(c.historyOfNewConsumerGroup)
 	}
-	warnOfSlowedThreads(out, strings.Join(state.collectSlowedThreads(), ", "))
+	out.Bounds.Omit(slices.Concat(
+		c.env.startOptions.Omissions, c.omissions, slowedThreadsOmissions(state.collectSlowedThreads()), fileAgeOmissions(c.env.config),
+	)...)
+	if c.env.router.noTLS {
+		out.Bounds.Omit(cover.Omission{What: "TLS", Why: "the program does not accept the CA of the test", Kind: cover.Simplified})
+	}
 	if c.dispatcher.hadLongJumps.Load() {
 		out.Bounds.Omit(longJumpsOmission(c.discovered.followsClock(c.discovered.profile().Timing)))
 	}
 	if c.dispatcher.backedOff.Load() {
 		out.Bounds.Omit(cover.Omission{What: "most restarts of a crash loop", Why: "it stored nothing new", Kind: cover.Simplified})
 	}
-	out.Warn(slices.Concat(
-		state.confirmedFindings.ShortcutWarnings(), unackedReplicationWarnings(state.replicationNeverAcked.Load()),
-		clockJumpFileAgeWarnings(c.env.config), c.discovered.hop.FlagNotes,
-	)...)
-	if state.sinkHasStaleRows.Load() {
-		out.Warn(staleRowsWarning)
-	}
+	out.Warn(slices.Concat(state.confirmedFindings.ShortcutWarnings(), c.discovered.hop.FlagNotes)...)
 }

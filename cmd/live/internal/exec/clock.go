@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
@@ -100,24 +101,21 @@ func allowsLongJumps(o campaign.Options, w sim.World, s schedule.Schedule) bool 
 	return o.Replay == nil && !isSaved && hasUsualOutages
 }
 
-// warnOfSlowedThreads adds the result of [clock.Stretched] to a verdict. The bounds also reach a verdict that is merged from shards.
-func warnOfSlowedThreads(out *campaign.Outcome, names string) {
-	if names == "" {
-		return
+// slowedThreadsOmissions is what the verdict says of [clock.Stretched]. It matters if a program measures time by counting short sleeps.
+func slowedThreadsOmissions(names []string) []cover.Omission {
+	if len(names) == 0 {
+		return nil
 	}
-	out.Bounds.Omit(cover.Omission{What: "exact sleeps in " + names, Kind: cover.Simplified})
-	out.Warn(fmt.Sprintf("%s always has a timer of a few milliseconds, so the clock has made its sleeps up to %v longer. "+
-		"That matters only if the program measures time by counting short sleeps: faults then seem shorter to it, and its "+
-		"pauses take longer. Test such a program with --clock real", names, clock.StretchedTo))
+	why := fmt.Sprintf("up to %v longer, except with --clock real", clock.StretchedTo)
+	return []cover.Omission{{What: "exact sleeps in " + strings.Join(names, ", "), Why: why, Kind: cover.Simplified}}
 }
 
-// clockJumpFileAgeWarnings names the folders in which the jumping clock may give files a wrong age.
-func clockJumpFileAgeWarnings(config *Config) (all []string) {
+// fileAgeOmissions names a folder in which the jumping clock may give files a wrong age.
+func fileAgeOmissions(config *Config) []cover.Omission {
 	for _, dir := range append(workingDirs(config), config.Out) {
-		if kind := disk.ForeignTimes(dir); kind != "" && clock.Jumps() && all == nil {
-			all = append(all, dir+" is on "+kind+", where the jumping clock may give a file a wrong age. If the program depends on the age "+
-				"of files, test it with --clock real")
+		if kind := disk.ForeignTimes(dir); kind != "" && clock.Jumps() {
+			return []cover.Omission{{What: "the right age of files in " + dir, Why: "on " + kind + ", it needs --clock real", Kind: cover.Simplified}}
 		}
 	}
-	return all
+	return nil
 }

@@ -4,17 +4,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
-	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
 )
 
 func TestVerdictTellsStretching(t *testing.T) {
-	out := &campaign.Outcome{Report: &sim.Report{Conclusion: new(sim.Conclusion)}}
-	said := func() string { return strings.Join(out.Conclusion.Warnings, "") + out.Bounds.Lines() }
-	if warnOfSlowedThreads(out, ""); said() != "" {
-		t.Errorf("without stretching: %s", said())
+	var bounds cover.Bounds
+	if bounds.Omit(slowedThreadsOmissions(nil)...); bounds.Lines() != "" {
+		t.Errorf("without stretching: %s", bounds.Lines())
 	}
-	if warnOfSlowedThreads(out, "node"); !strings.HasSuffix(said(), "--clock real\n  left out: exact sleeps in node") {
-		t.Errorf("got %q", said())
+	bounds.Omit(slowedThreadsOmissions([]string{"node"})...)
+	if said := bounds.Lines(); !strings.Contains(said, "left out: exact sleeps in node") || !strings.Contains(said, "--clock real") {
+		t.Errorf("got %q", said)
 	}
 }

@@ -54,7 +54,7 @@ func (d StartupDiagnosis) Explain(err error) string {
 		text = fmt.Sprintf("%v: %s%s", sim.ErrNotTested, run.diagnostics.unservedRequests.Excuse(), text)
 	}
 	if d.env.crossRun.sinkHasStaleRows.Load() {
-		text += "\n" + staleRowsWarning
+		text += "\n" + staleRowsQuestion
 	}
 	text += run.advisor.describeRun(run.output, run.advisor.httpInputAdvice())
 	run.output = run.advisor.errorLinesOrAllOutput(run.output) // so DiagnoseMissingSettings rests on the same lines

@@ -216,7 +216,7 @@ func (d *programBehaviorDiscoverer) playDiscoveryRun(ctx context.Context, w sim.
 			return run, err
 		case monitor.rerunRequested.Load():
 		case failure == errUntrusted:
-			if err := d.env.router.relaxTLS(d.env.console.warn); err != nil {
+			if err := d.env.router.relaxTLS(d.env.console.log); err != nil {
 				return run, err
 			}
 		default:

@@ -138,13 +138,13 @@ var errUntrusted = errors.New("the program uses TLS, and does not accept the ser
 	"file $HOPCHECK_CA_FILE (in librdkafka: ssl.ca.location), or say by --ca-file where it looks for its CA")
 
 // relaxTLS makes the next concession to a program that refuses our certificate.
-func (c *connectionRouter) relaxTLS(warn func(text string)) error {
+func (c *connectionRouter) relaxTLS(log func(text string)) error {
 	switch {
 	case !c.certificates.Insists():
 		return c.certificates.Insist()
 	case !c.noTLS:
 		c.noTLS = true
-		warn("warning: the program does not accept the CA of the test, so KAFKA_SECURITY_PROTOCOL now asks it to use no TLS")
+		log("the program does not accept the CA of the test, so KAFKA_SECURITY_PROTOCOL now asks it to use no TLS")
 		return nil
 	}
 	return errUntrusted

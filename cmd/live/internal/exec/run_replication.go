@@ -97,13 +97,9 @@ func (r *postgresReplicationProgress) awaitsLSNAck() bool {
 	return false
 }
 
-func unackedReplicationWarnings(neverConfirms bool) []string {
-	if !neverConfirms {
-		return nil
-	}
-	return []string{fmt.Sprintf("no change of the replication stream was confirmed within %v, so confirmations are not tested. "+
-		"PostgreSQL keeps its log until it is confirmed", firstCommitTimeout)}
-}
+// unconfirmedStreamQuestion is for a relay whose runs have ended before it confirmed a change. It may do that too early.
+var unconfirmedStreamQuestion = fmt.Sprintf("the relay confirmed no change of the replication stream within %v, so no fault could meet a "+
+	"confirmation. Set its timer for that to a second. PostgreSQL keeps its log until it is confirmed", firstCommitTimeout)
 
 // checkRelayReadsWAL returns an error if the program has started, but its relay has not begun to read the log. Runs without faults
 // would lack its records, so their loss would pass.

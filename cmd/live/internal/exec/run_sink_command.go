@@ -19,9 +19,9 @@ const PrintedSink = "what --sink prints"
 // printedTable is the name of the rows of --sink in the table fakes of rules.
 const printedTable = "sink"
 
-// staleRowsWarning explains why rows of --sink were not judged.
-const staleRowsWarning = "--sink prints rows without IDs, such as sums, and is not empty when a run begins. These rows are not " +
-	"judged. To compare them, add --reset with a command that restores the first state"
+// staleRowsQuestion explains why rows of --sink were not judged.
+const staleRowsQuestion = "--sink prints rows without IDs, such as sums, and is not empty when a run begins. So these rows cannot be " +
+	"judged. Add --reset with a command that restores the first state. If they are no results, as a header is, do not print them"
 
 // sinkCommandReader turns what --sink prints into the rows of one run.
 type sinkCommandReader struct {

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
@@ -29,6 +30,8 @@ type StartOptions struct {
 	WhyRealClock string
 	// AutoChoiceNotices say what else the test has chosen for the user. They are printed before the first run.
 	AutoChoiceNotices []string
+	// Omissions are what the settings or the servers keep from being tested, for the verdict.
+	Omissions []cover.Omission
 }
 
 func (s *StartOptions) startTimeout() time.Duration { return cmp.Or(s.Timeout, StartTimeout) }

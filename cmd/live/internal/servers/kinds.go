@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
@@ -46,6 +47,8 @@ type Opened struct {
 	Share func() any
 	// Says is a line for the user about the server, or "".
 	Says string
+	// Omissions are what this server cannot do as that of the user does.
+	Omissions []cover.Omission
 }
 
 var kinds []Kind
@@ -79,7 +82,9 @@ type Campaign struct {
 	Said []string
 	// Shared is the result of Share in another process, which has added the same servers in the same order. It may be nil.
 	Shared []json.RawMessage
-	opened []Opened
+	// Omissions are those of all servers.
+	Omissions []cover.Omission
+	opened    []Opened
 }
 
 // Add opens a server. The error has an exit status.
@@ -89,7 +94,7 @@ func (c *Campaign) Add(ctx context.Context, k Kind, w Wanted) error {
 	}
 	opened, err := k.Open(ctx, w)
 	if c.opened = append(c.opened, opened); err == nil {
-		c.Servers = append(c.Servers, opened.Serve)
+		c.Servers, c.Omissions = append(c.Servers, opened.Serve), append(c.Omissions, opened.Omissions...)
 		if opened.Says != "" && !slices.Contains(c.Said, opened.Says) {
 			c.Said = append(c.Said, opened.Says)
 		}

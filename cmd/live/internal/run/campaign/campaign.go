@@ -142,6 +142,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 			out.Warn("the next test cannot try the failed cells first: " + err.Error())
 		}
 	}
+	out.Bounds.Omit(r.leftOut...)
 	if out.Warn(r.warnings...); out.Failure == nil {
 		return out, nil
 	}

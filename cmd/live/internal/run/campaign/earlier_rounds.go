@@ -38,8 +38,7 @@ func (r *runner) checkAfterEarlierRounds(s schedule.Schedule, stuck *Run, inNewP
 		r.discard(inNewProcess)
 		return again
 	case hadSameRounds:
-		r.warnings = append(r.warnings, fmt.Sprintf("a run was stuck once, but held in 3 replays, one of them after the same earlier faults. "+
-			"A busy machine or the test's faster clock can cause that, so it does not count. The test %s: %s", Describe(s), stuck.Broken[0].Witness))
+		r.leaveOutStuckRun("it held in 3 replays, one of them after the same earlier faults", s, stuck.Broken[0])
 	case r.ctx.Err() == nil:
 		why := "earlier faults in the same process may have stopped it (the test " + stuck.EarlierFaults() + "), and they could not be repeated"
 		if again.err == nil && len(again.run.Broken) > 0 {

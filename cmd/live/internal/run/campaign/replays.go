@@ -6,6 +6,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
@@ -191,10 +192,15 @@ func (r *runner) checkAlone(s schedule.Schedule, first played) played {
 	case step.InDoubt:
 		r.doubts = append(r.doubts, Doubt(step.Broke, s, first.run.Disturbance(first.run.Shared)))
 	case step.Unexplained && first.err == nil && !first.isLaterRound():
-		r.warnings = append(r.warnings, fmt.Sprintf("a run was stuck beside other runs, but held twice alone. A busy machine can cause that, "+
-			"so it does not count. The test %s: %s", Describe(s), step.Broke.Witness))
+		r.leaveOutStuckRun("it was beside other runs, and held twice alone", s, step.Broke)
 	}
 	return final
+}
+
+// leaveOutStuckRun lets the verdict name a run that does not count, because a busy machine explains why it was stuck.
+func (r *runner) leaveOutStuckRun(why string, s schedule.Schedule, stuck props.Broken) {
+	r.leftOut = append(r.leftOut, cover.Omission{What: "a run that was stuck", Why: why + "; see the log", Kind: cover.Simplified})
+	r.Note(fmt.Sprintf("a run was stuck, and does not count: %s. The test %s: %s", why, Describe(s), stuck.Witness))
 }
 
 // facts describes a run that has had all checks but the open ones.

@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
@@ -33,6 +34,7 @@ type runner struct {
 	estimate estimate
 	toldTime bool // of a slow test
 	warnings []string
+	leftOut  []cover.Omission
 	doubts   []props.Broken
 	replays  map[string]*Replays // by the text of each schedule that has failed
 	unasked  []sim.Question      // while a failure is being confirmed

@@ -25,15 +25,15 @@ func TestTogether(t *testing.T) {
 		keepGoing bool
 		want      string
 	}{
-		"holds":         {[]bool{false}, "lost", "", false, "broken [], 3 workers, 0 warnings, 0 doubts"},
-		"breaks alone":  {[]bool{true, true}, "lost", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
-		"needs luck":    {[]bool{true, false, true}, "lost", "a file", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
-		"never repeats": {[]bool{true, false, false}, "lost", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
-		"shares a file": {[]bool{true, false, false}, "lost", "a file", false, "broken [], 1 workers, 0 warnings, 1 doubts"},
-		"was slowed":    {[]bool{true, false, false}, "stuck", "", false, "broken [], 1 workers, 1 warnings, 0 doubts"},
-		"is confirmed":  {[]bool{true}, "stuck", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
-		"is a replay":   {[]bool{true}, "lost", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
-		"keeps going":   {[]bool{true, true}, "lost", "", true, "broken [2], 3 workers, 0 warnings, 0 doubts"},
+		"holds":         {[]bool{false}, "lost", "", false, "broken [], 3 workers, 0 left out, 0 doubts"},
+		"breaks alone":  {[]bool{true, true}, "lost", "", false, "broken [2], 3 workers, 0 left out, 0 doubts"},
+		"needs luck":    {[]bool{true, false, true}, "lost", "a file", false, "broken [2], 3 workers, 0 left out, 0 doubts"},
+		"never repeats": {[]bool{true, false, false}, "lost", "", false, "broken [2], 3 workers, 0 left out, 0 doubts"},
+		"shares a file": {[]bool{true, false, false}, "lost", "a file", false, "broken [], 1 workers, 0 left out, 1 doubts"},
+		"was slowed":    {[]bool{true, false, false}, "stuck", "", false, "broken [], 1 workers, 1 left out, 0 doubts"},
+		"is confirmed":  {[]bool{true}, "stuck", "", false, "broken [2], 3 workers, 0 left out, 0 doubts"},
+		"is a replay":   {[]bool{true}, "lost", "", false, "broken [2], 3 workers, 0 left out, 0 doubts"},
+		"keeps going":   {[]bool{true, true}, "lost", "", true, "broken [2], 3 workers, 0 left out, 0 doubts"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var open atomic.Int32 // runs that are neither accepted nor dropped
@@ -67,7 +67,7 @@ func TestTogether(t *testing.T) {
 			if len(foundIn) != len(broken) || len(broken) > 0 && (foundIn[0] == 1) != (c.shared == "") {
 				t.Errorf("the failure is told after the runs %v: want once, as soon as it is certain", foundIn)
 			}
-			got := fmt.Sprintf("broken %v, %d workers, %d warnings, %d doubts", broken, r.pool.size(), len(r.warnings), len(r.doubts))
+			got := fmt.Sprintf("broken %v, %d workers, %d left out, %d doubts", broken, r.pool.size(), len(r.leftOut), len(r.doubts))
 			if err != nil || got != c.want || open.Load() != 0 || len(c.breaks) > 0 {
 				t.Errorf("%s, want %s; %d runs left over, %d not played, %v", got, c.want, open.Load(), len(c.breaks), err)
 			}
@@ -162,9 +162,9 @@ func TestRounds(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct {
-		third                    func(later bool) (*Run, error) // nil: it holds
-		want                     string
-		broken, warnings, doubts int
+		third                   func(later bool) (*Run, error) // nil: it holds
+		want                    string
+		broken, leftOut, doubts int
 	}{
 		"hold":             {want: "[[1 2 3 4 5]]"},
 		"tests nothing":    {want: "[[1 2 3] [3 4 5]]", third: inLaterRounds(ErrOwnRun)},
@@ -173,7 +173,7 @@ func TestRounds(t *testing.T) {
 			return map[bool]*Run{true: runOf(props.Broken{Property: "lost/orders"}), false: runOf()}[later], nil
 		}},
 		"is stuck by earlier faults": {want: "[[1 2 3] [3] [3] [1 2 3]]", broken: 1, third: inLaterRounds(errStuck, errStuck)},
-		"is stuck only once":         {want: "[[1 2 3] [3] [3] [1 2 3] [4] [5]]", warnings: 1, third: inLaterRounds(errStuck, nil)},
+		"is stuck only once":         {want: "[[1 2 3] [3] [3] [1 2 3] [4] [5]]", leftOut: 1, third: inLaterRounds(errStuck, nil)},
 		"is stuck, and not repeated": {want: "[[1 2 3] [3] [3] [1 2 3] [3] [4] [5]]", doubts: 1, third: inLaterRounds(errStuck, ErrOwnRun)},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -204,8 +204,8 @@ func TestRounds(t *testing.T) {
 			if fmt.Sprint(runs) != c.want || err != nil {
 				t.Errorf("runs %v, want %s; %v", runs, c.want, err)
 			}
-			if len(broken) != c.broken || len(r.warnings) != c.warnings || len(r.doubts) != c.doubts {
-				t.Errorf("broken %v, warnings %q, doubts %v", broken, r.warnings, r.doubts)
+			if len(broken) != c.broken || len(r.leftOut) != c.leftOut || len(r.doubts) != c.doubts {
+				t.Errorf("broken %v, left out %v, doubts %v", broken, r.leftOut, r.doubts)
 			}
 		})
 	}

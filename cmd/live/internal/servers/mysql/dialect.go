@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/go-mysql-org/go-mysql/client"
+
+	"github.com/hopcheck/hopcheck/sim/cover"
 )
 
 // dialect runs a dump of another version, or of the other one of MySQL and MariaDB. It has the collations that it has replaced.
@@ -50,10 +52,11 @@ func (d dialect) run(conn *client.Conn, sql string) error {
 	return d.run(conn, changed)
 }
 
-// warning returns sentences to follow [installed.choice], or "".
-func (d dialect) warning() (text string) {
+// omissions names the collations that are replaced, for the verdict.
+func (d dialect) omissions() (all []cover.Omission) {
 	for _, name := range slices.Sorted(maps.Keys(d)) {
-		text += fmt.Sprintf(". This server lacks the collation %s, so the test uses %s, which compares some texts differently", name, d[name])
+		why := fmt.Sprintf("this server has only %s, which compares some texts differently", d[name])
+		all = append(all, cover.Omission{What: "the collation " + name, Why: why, Kind: cover.Simplified})
 	}
-	return text
+	return all
 }

@@ -83,7 +83,7 @@ func open(_ context.Context, w servers.Wanted) (opened servers.Opened, err error
 	if err := s.with(func(conn *client.Conn) error { return s.home.create(conn, statements, d) }); err != nil {
 		return opened, fmt.Errorf("%w\n  %s", err, opened.Says)
 	}
-	opened.Says += d.warning()
+	opened.Omissions = d.omissions()
 	return opened, c.adopt(s)
 }
 
