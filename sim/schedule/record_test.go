@@ -33,7 +33,7 @@ func TestRecordsAreSaved(t *testing.T) {
 	if err := s.Save(path); err != nil {
 		t.Fatal(err)
 	}
-	const want = "version 9\nworld w\nseed 0\nrecord 9 key \"\\x00\" value `{\"cents\": 5}`\nend\n"
+	const want = "version 10\nworld w\nseed 0\nrecord 9 key \"\\x00\" value `{\"cents\": 5}`\nend\n"
 	if got, _ := os.ReadFile(path); string(got) != want {
 		t.Errorf("got %q", got)
 	}

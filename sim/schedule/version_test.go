@@ -24,7 +24,7 @@ func TestSaveWritesTheVersion(t *testing.T) {
 	if err := (schedule.Schedule{World: "w", Seed: 7}).Save(path); err != nil {
 		t.Fatal(err)
 	}
-	if text, err := os.ReadFile(path); string(text) != "version 9\nworld w\nseed 7\nend\n" {
+	if text, err := os.ReadFile(path); string(text) != "version 10\nworld w\nseed 7\nend\n" {
 		t.Errorf("saved %q, error %v", text, err)
 	}
 }
