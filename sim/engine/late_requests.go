@@ -75,7 +75,8 @@ func (a *Asks) Refusing() string {
 	defer a.mu.Unlock()
 	for _, r := range a.recovering {
 		if r.refusals > 0 {
-			return fmt.Sprintf("%s had accepted no new request: it refused %d, the last one with %s", r.replica, r.refusals, cmp.Or(r.says, "no response"))
+			return fmt.Sprintf("%s had accepted no new request: it refused %d, the last one with %s",
+				r.replica, r.refusals, cmp.Or(r.says, "no response"))
 		}
 	}
 	return ""

@@ -44,7 +44,8 @@ func (p Plan) Check() (err error) {
 		return fmt.Errorf("%q needs values that are JSON objects. In another format, make some records large yourself", model.InputLarge)
 	}
 	if p.has(model.InputUnstorable) && p.Records > 1 && p.recordsToSpoil(all[0]) > p.Records {
-		return fmt.Errorf("%q needs %d records to try each field, and a run has %d: raise that number", model.InputUnstorable, p.recordsToSpoil(all[0]), p.Records)
+		return fmt.Errorf("%q needs %d records to try each field, and a run has %d: raise that number",
+			model.InputUnstorable, p.recordsToSpoil(all[0]), p.Records)
 	}
 	if p.has(model.InputUnstorable) && !p.spoil(all[:p.Records]) {
 		return fmt.Errorf("%q needs at least two records whose values are JSON objects, with a text or a number beside the ID", model.InputUnstorable)

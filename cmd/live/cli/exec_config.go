@@ -46,7 +46,9 @@ func (p *program) withConfig(c *cobra.Command, t *exec.Program, o *campaign.Opti
 		if _, err := os.Stat(usualConfig); err == nil && len(args) == 0 {
 			_ = fl.Set("config", cmp.Or(*path, usualConfig))
 		} else if err == nil && !fl.Changed("config") {
-			several.omissions = []cover.Omission{{What: "the claims and settings of " + usualConfig, Why: "--config " + usualConfig, Kind: cover.NeedsSetting}}
+			several.omissions = []cover.Omission{{
+				What: "the claims and settings of " + usualConfig, Why: "--config " + usualConfig, Kind: cover.NeedsSetting,
+			}}
 		}
 		if p.commandIsInFile = len(args) == 0; *path != "" {
 			if args, err = readConfig(c, *path, args, several); err != nil {

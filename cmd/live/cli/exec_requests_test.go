@@ -79,7 +79,8 @@ func TestExecServiceMustAcceptRequestsAgain(t *testing.T) {
 	t.Parallel()
 	plan := scheduleWith(t, "late-requests 4\nerror program/0 life 1 request Produce 2 INVALID_RECORD")
 	for program, want := range map[string]int{"serves": 0, "serves once": exit.Broken} {
-		l, stderr, status := runExec(t, consumerThat(t, "uncommitted "+program), "--request", "POST /orders", "--records", "8", "--rest", "2s", "--schedule", plan)
+		l, stderr, status := runExec(t, consumerThat(t, "uncommitted "+program),
+			"--request", "POST /orders", "--records", "8", "--rest", "2s", "--schedule", plan)
 		if status != want || want != 0 && !strings.Contains(l.Witness, "had accepted no new request") {
 			t.Errorf("%s: status %d, %+v, %s", program, status, l, stderr)
 		}

@@ -24,7 +24,9 @@ func (p *Plan) planLateRequests(t *Trial, o Outcome) {
 		}
 	}
 	s := t.Schedule
-	if s.LateRequests = min(all/2, later); struck == 0 || s.LateRequests == 0 || later < all/4 && slices.ContainsFunc(s.Faults, mayBreakConnections) {
+	s.LateRequests = min(all/2, later)
+	areTooFew := s.LateRequests == 0 || later < all/4 && slices.ContainsFunc(s.Faults, mayBreakConnections)
+	if struck == 0 || areTooFew {
 		return
 	}
 	switch answers := lastAnswers(o.History); {
