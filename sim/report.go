@@ -85,8 +85,10 @@ func (r *Report) Untested(w World) error { return r.internal().Untested(w.intern
 //	Questions []Question `json:"questions,omitempty"`
 //	// Errors are those that a hop meets in runs without faults: the most frequent ones of its servers, and of its log.
 //	Errors []string `json:"errors,omitempty"`
-//	// Warnings say what was not tested, whatever the status.
+//	// Warnings help to understand a test that has not held. One that has held has none: its bounds say what was not tested.
 //	Warnings []string `json:"warnings,omitempty"`
+//	// Remarks are for the log. They have no bearing on the verdict.
+//	Remarks []string `json:"remarks,omitempty"`
 //
 //	// ErrorLines returns Errors under a heading, each line after a newline.
 //	// For Hopcheck's commands.

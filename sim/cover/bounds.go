@@ -46,6 +46,10 @@ type Bounds struct {
 	// ProtectionUnknown are those for which that could not be found out.
 	NotProtected      []string `json:"not_protected,omitempty"`
 	ProtectionUnknown []string `json:"protection_unknown,omitempty"`
+	// NotCovered has a sentence for each part of the program or of the test about which the runs have shown nothing.
+	NotCovered []string `json:"not_covered,omitempty"`
+	// Differs has a sentence for each way in which the test is known to differ from production, such as the version of a client.
+	Differs []string `json:"differs,omitempty"`
 }
 
 // Untried is a fault or a kind of input, by its name in --with or --without. Why is the setting that adds it, or else a reason.
@@ -129,6 +133,7 @@ func (b *Bounds) Join(o Bounds) {
 			b.NotTried = append(b.NotTried, one)
 		}
 	}
+	b.NotCovered, b.Differs = sortedUnion(b.NotCovered, o.NotCovered), sortedUnion(b.Differs, o.Differs)
 	b.NotProtected = sortedUnion(b.NotProtected, o.NotProtected)
 	b.ProtectionUnknown = slices.DeleteFunc(sortedUnion(b.ProtectionUnknown, o.ProtectionUnknown), func(write string) bool {
 		return slices.Contains(b.NotProtected, write)
@@ -183,6 +188,12 @@ func (b Bounds) Lines() (text string) {
 	}
 	if len(b.ProtectionUnknown) > 0 {
 		text += "\n  not known to be protected: " + strings.Join(b.ProtectionUnknown, ", ")
+	}
+	for _, sentence := range b.NotCovered {
+		text += "\n  not covered: " + sentence
+	}
+	for _, sentence := range b.Differs {
+		text += "\n  unlike production: " + sentence
 	}
 	return text
 }

@@ -25,8 +25,8 @@ func TestCrashGap(t *testing.T) {
 		"cut, and early": {Crashes{Cut: 2, CutEarly: 1}, true, "2 more got no kill"},
 	} {
 		table := &Table{Crashes: &c.Crashes}
-		if (table.Untested() != "") != c.gap || (table.Warnings() != nil) != c.gap || !strings.Contains(table.CrashLines(), c.says) {
-			t.Errorf("%s: %q %q%s", name, table.Untested(), table.Warnings(), table.CrashLines())
+		if (table.Untested() != "") != c.gap || (table.Gaps() != nil) != c.gap || !strings.Contains(table.CrashLines(), c.says) {
+			t.Errorf("%s: %q %q%s", name, table.Untested(), table.Gaps(), table.CrashLines())
 		}
 		for _, risk := range []string{"untested:crashes", "gap:crashes"} {
 			if table.Without = []string{risk}; table.Untested() != "" {

@@ -17,7 +17,7 @@ type Gap struct {
 }
 
 // UntestedRisk begins an accepted risk that names a row: "untested:Produce parcels-dlq". The untested cells of that row are
-// then no warnings, and do not fail the test.
+// then not named, and do not fail the test.
 const UntestedRisk = "untested:"
 
 // GapRisk is an earlier spelling of [UntestedRisk], with the same meaning.
@@ -47,8 +47,8 @@ func gapRisk(row string) string {
 	return UntestedRisk + strings.NewReplacer(",", "", `"`, "", "'", "").Replace(row)
 }
 
-// Warnings names the untested cells, in one sentence for each reason, and the writes that lack their kill or their refusal.
-func (t *Table) Warnings() (all []string) {
+// Gaps names the untested cells, in one sentence for each reason, and the writes that lack their kill or their refusal.
+func (t *Table) Gaps() (all []string) {
 	cells := make(map[string]string)
 	t.gaps(func(row string, c Cell) {
 		at := " at " + row + "; "

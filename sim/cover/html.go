@@ -65,7 +65,7 @@ func (t *Table) HTML() string {
 			put(&b, "<p>%s: %s.</p>", list.head, text)
 		}
 	}
-	for _, note := range slices.Concat(t.legend(), t.notes(), t.Warnings()) {
+	for _, note := range slices.Concat(t.legend(), t.notes(), t.Gaps()) {
 		put(&b, "<p>%s%s.</p>", strings.ToUpper(note[:1]), note[1:])
 	}
 	return b.String() + "</section>"

@@ -12,7 +12,7 @@ func TestUntestedCellsInBothSpellings(t *testing.T) {
 		"untested:Produce a": true, "gap:Produce a": true, "untested:Produce b": false, "gap:Produce b": false, "gaps": false,
 	} {
 		table := &Table{Without: []string{risk}, Rows: []Row{{Name: "Produce a", Cells: []Cell{cell}}}}
-		why, warnings := table.Untested(), table.Warnings()
+		why, warnings := table.Untested(), table.Gaps()
 		right := why == "" && warnings == nil
 		if !accepted {
 			right = strings.Contains(why, "--without 'untested:Produce a'") &&

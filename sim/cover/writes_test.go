@@ -27,7 +27,7 @@ func TestWritesThatLackAFault(t *testing.T) {
 			Table{Writes: []Write{{"put a", NotMet, LeftOut}}}, "no kill and no refusal has met the write put a", true,
 		},
 	} {
-		if got := strings.Join(c.table.Warnings(), "\n"); got != c.warning {
+		if got := strings.Join(c.table.Gaps(), "\n"); got != c.warning {
 			t.Errorf("%s: the warning is %q, want %q", name, got, c.warning)
 		}
 		if got := c.table.Untested(); strings.Contains(got, "--without 'untested:put a'") != c.untested {

@@ -68,15 +68,20 @@ func merged(parts []Result) Result {
 	if first.Verdict != Held {
 		facts.Unjudged = fmt.Sprintf("shard %s: %s", first.Shard, strings.TrimSpace(first.Says))
 	}
+	var gaps []string
 	if sum.Table = cover.Join(tables, whole); whole && !facts.Broken {
-		sum.Warnings = slices.Concat(sum.Warnings, sum.Table.Warnings())
+		gaps = sum.Table.Gaps()
 		if isOfHop := len(sum.Answers) > 0; isOfHop {
 			facts.Unjudged = cmp.Or(facts.Unjudged, sum.Table.Untested())
 		}
 	}
 	status, reason := facts.Decide()
 	sum.Verdict, sum.Says = VerdictOf(status), cmp.Or(facts.Unjudged, reason)
-	if sum.Verdict != Held {
+	if sum.Verdict == Held {
+		sum.Bounds.Join(cover.Bounds{NotCovered: gaps, Differs: sum.Warnings})
+		sum.Warnings = nil
+	} else {
+		sum.Warnings = slices.Concat(sum.Warnings, gaps)
 		sum.Answers = slices.DeleteFunc(sum.Answers, func(a Answer) bool { return a.Verdict != "no" })
 	}
 	return sum

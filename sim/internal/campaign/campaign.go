@@ -54,6 +54,8 @@ type Campaign struct {
 
 	// validWithoutMidRecordFault says that a replay tests something even if no fault strikes while a record is being processed.
 	validWithoutMidRecordFault bool
+	// unfiredInReplay has a sentence for each fault of Replay that did not strike.
+	unfiredInReplay []string
 }
 
 // CampaignPart is one half of a campaign. Both begin with runs without faults.
@@ -201,8 +203,8 @@ func (c Campaign) finishReport(p *schedulePlayer, builder *reportBuilder, result
 	}
 	addOmissions(report, p.allowedFaults(), table, c.Tally)
 	c.validWithoutMidRecordFault = results.replay.validWithoutMidRecordFault
+	c.unfiredInReplay = results.replay.unfired
 	report.Conclusion = c.Conclude(report)
-	report.Conclusion.Warnings = append(report.Conclusion.Warnings, results.replay.warnings...)
 	return report
 }
 

@@ -28,12 +28,15 @@ type Conclusion struct {
 	Questions []props.Question `json:"questions,omitempty"`
 	// Errors are those that a hop meets in runs without faults: the most frequent ones of its servers, and of its log.
 	Errors []string `json:"errors,omitempty"`
-	// Warnings say what was not tested, whatever the status.
+	// Warnings help to understand a test that has not held. One that has held has none: its bounds say what was not tested.
 	Warnings []string `json:"warnings,omitempty"`
+	// Remarks are for the log. They have no bearing on the verdict.
+	Remarks []string `json:"remarks,omitempty"`
 }
 
 // Conclude returns the conclusion of a report. For a hop it also changes two things: c.Tally learns the report's counterexamples,
 // and the report gets the table of a pipeline. It may be called again after further runs.
+// The bounds of a report that has held learn what was not covered.
 func (c Campaign) Conclude(r *Report) *Conclusion {
 	if c.Tally != nil {
 		addCounterexamples(c.Tally, r)
@@ -44,7 +47,12 @@ func (c Campaign) Conclude(r *Report) *Conclusion {
 	if c.Tally != nil {
 		c.concludeHop(conclusion, r, facts)
 	}
-	conclusion.Warnings = c.warnings(conclusion, r, facts.Shard)
+	if conclusion.Status == verdict.Held && !facts.Shard {
+		r.Bounds.NotCovered = append(c.notCovered(conclusion, r, false), r.Table.Gaps()...)
+		r.Bounds.Differs = c.World.Differences()
+	} else {
+		conclusion.Warnings = c.warnings(conclusion, r, facts.Shard)
+	}
 	return conclusion
 }
 
@@ -72,36 +80,45 @@ func (c Campaign) concludeHop(conclusion *Conclusion, r *Report, facts verdict.F
 	if r.Failure == nil || r.Interrupted != nil {
 		conclusion.Questions = c.Tally.Questions()
 	}
+	if len(conclusion.Answers) > 0 {
+		conclusion.Remarks = c.Tally.Remarks()
+	}
 	if c.Tally.Behaviour.Pipeline != nil && r.Table != nil && !facts.Shard {
 		r.Table.Flow = pipelineTable(c.Tally, c.World.WithDefaults(), r)
 	}
 }
 
-// warnings returns the warnings for a conclusion whose other fields are set, in the order in which they are shown.
-func (c Campaign) warnings(conclusion *Conclusion, r *Report, isShard bool) []string {
-	all := append(r.savedWarnings(), r.interruptWarnings()...)
+// notCovered says about what the runs have shown nothing, apart from the cells of the table. The conclusion has its other fields.
+func (c Campaign) notCovered(conclusion *Conclusion, r *Report, isShard bool) []string {
+	all := append(r.emptySavedSchedules(), c.unfiredInReplay...)
 	if len(r.NotServed) > 0 && r.Excused == "" { // otherwise the reason names these requests
 		all = append(all, r.NotServed.String())
 	}
+	if len(conclusion.Answers) > 0 {
+		all = append(all, c.Tally.NotCovered()...)
+	}
+	if c.Tally != nil && !isShard {
+		all = append(all, claims.UnmatchedStatements(c.Tally.Behaviour.Sinks, slices.Concat(conclusion.Holdings, c.Tally.Holdings()))...)
+	}
+	return all
+}
+
+// warnings returns those of a test that has not held, or of a shard, in the order in which they are shown.
+func (c Campaign) warnings(conclusion *Conclusion, r *Report, isShard bool) []string {
+	all := r.interruptWarnings()
 	for _, doubt := range r.Doubts {
 		if doubt.Witness != conclusion.Reason {
 			all = append(all, doubt.Witness)
 		}
 	}
-	if len(conclusion.Answers) > 0 {
-		all = append(all, c.Tally.Warnings()...)
-	}
-	if c.Tally != nil && !isShard {
-		all = append(all, claims.UnmatchedStatements(c.Tally.Behaviour.Sinks, slices.Concat(conclusion.Holdings, c.Tally.Holdings()))...)
-	}
-	all = append(all, c.World.SetupWarnings()...)
+	all = slices.Concat(all, c.notCovered(conclusion, r, isShard), c.World.Differences())
 	switch {
 	case conclusion.Status == verdict.Broken:
 		return all
 	case isShard:
 		return append(all, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
 	}
-	return append(all, r.Table.Warnings()...)
+	return append(all, r.Table.Gaps()...)
 }
 
 // ErrorLines returns Errors under a heading, each line after a newline.

@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
@@ -16,6 +17,7 @@ import (
 func (r *Report) Result(w scenario.World, columns int, replay func(file string) string) report.Result {
 	conclusion := r.Conclusion
 	result := report.Result{Kind: report.Unknown, Table: r.Table, Errors: conclusion.Errors, Warnings: conclusion.Warnings}
+	result.Logged = slices.Clone(conclusion.Remarks)
 	for _, sink := range conclusion.Holdings {
 		result.Sinks = append(result.Sinks, sink.String())
 	}

@@ -25,7 +25,7 @@ type SavedResult struct {
 type replayResult struct {
 	// validWithoutMidRecordFault says that the run tests something even if no fault strikes while a record is being processed.
 	validWithoutMidRecordFault bool
-	warnings                   []string
+	unfired                    []string
 }
 
 // runReplay plays one schedule in place of a campaign.
@@ -45,8 +45,8 @@ func runReplay(p *schedulePlayer, builder *reportBuilder, saved Saved) (replayRe
 	for _, f := range res.Unfired {
 		previous := f
 		previous.At.Nth--
-		if !slices.Contains(res.Unfired, previous) { // if the 3rd request did not come, the 4th needs no warning
-			result.warnings = append(result.warnings, unfiredFaultWarning(f))
+		if !slices.Contains(res.Unfired, previous) { // if the 3rd request did not come, the 4th needs no mention
+			result.unfired = append(result.unfired, unfiredFaultText(f))
 		}
 	}
 	builder.addRun(s, res)
@@ -70,7 +70,7 @@ func runSavedSchedules(p *schedulePlayer, builder *reportBuilder, all []Saved, k
 		res := replay.Result
 		result := SavedResult{File: s.File, Broke: failure != nil}
 		if failure == nil && len(res.Unfired) > 0 {
-			result.Untested = unfiredFaultWarning(res.Unfired[0])
+			result.Untested = unfiredFaultText(res.Unfired[0])
 		}
 		first = cmp.Or(first, failure)
 		builder.report.Saved = append(builder.report.Saved, result)
@@ -116,8 +116,8 @@ func playSavedSchedule(p *schedulePlayer, s Saved) (*Replayed, *Failure, error) 
 	return replay, f, nil
 }
 
-// savedWarnings names the saved schedules that have shown nothing.
-func (r *Report) savedWarnings() (all []string) {
+// emptySavedSchedules names the saved schedules that have shown nothing.
+func (r *Report) emptySavedSchedules() (all []string) {
 	for _, s := range r.Saved {
 		if s.Untested != "" {
 			all = append(all, s.File+" has tested nothing: "+s.Untested)
@@ -126,7 +126,7 @@ func (r *Report) savedWarnings() (all []string) {
 	return all
 }
 
-func unfiredFaultWarning(f schedule.Fault) string {
+func unfiredFaultText(f schedule.Fault) string {
 	return "this fault did not strike, because its event did not come: " + f.String()
 }
 

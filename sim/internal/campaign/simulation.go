@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -135,10 +136,11 @@ func (s *Simulation) conclude(t *testing.T) {
 		t.Errorf("%s%s: %s", claims.QuestionLines(end.Questions, nil), verdict.NotTested, end.Reason)
 	case report.Faults == 0:
 		t.Errorf("%s: no fault has struck in a call of Simulation.Run", verdict.NotTested)
-	case len(end.Questions) > 0: // the log of a test that passes is not shown
-		fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), claims.QuestionLines(end.Questions, nil))
 	}
 	for _, warning := range end.Warnings {
 		t.Log("warning: " + warning)
+	}
+	for _, sentence := range slices.Concat(report.Bounds.NotCovered, report.Bounds.Differs) {
+		t.Log(sentence)
 	}
 }

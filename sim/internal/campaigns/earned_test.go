@@ -118,7 +118,7 @@ func TestRaceOfReplicas(t *testing.T) {
 		h.Record, h.Input, h.Partitions = nil, []sim.Samples{{Value: `{"id":"{id}","grams":{n}}`, Key: "null"}}, 2
 		r := campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly, KeepGoing: true})
 		if c := r.Table.Cell("putif depots/*", "race"); (r.Failure != nil) != wrong || (c.Verdict == "LOST") != wrong || c.Runs == 0 {
-			t.Errorf("wrong: %v\n%s%s", wrong, r.Table, r.Table.Warnings())
+			t.Errorf("wrong: %v\n%s%s", wrong, r.Table, r.Table.Gaps())
 		}
 	}
 }

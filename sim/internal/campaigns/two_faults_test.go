@@ -40,7 +40,7 @@ func TestSecondFaultOnErrorPath(t *testing.T) {
 				}[c.name]
 				r := campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly})
 				if cell := r.Table.Cell(c.row, c.column); (r.Failure != nil) != wrong || (cell.Verdict == "LOST") != wrong || cell.Runs == 0 {
-					t.Errorf("wrong: %v\n%s%q", wrong, r.Table, r.Table.Warnings())
+					t.Errorf("wrong: %v\n%s%q", wrong, r.Table, r.Table.Gaps())
 				}
 			}
 		})

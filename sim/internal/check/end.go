@@ -56,7 +56,8 @@ func (c testCampaign) result(test string, r *campaign.Report, replay string) rep
 	if f == nil {
 		return result
 	}
-	result.Logged = []string{"history: " + pictureBase(f.Schedule) + schedule.HistoryEnding, "picture: " + pictureBase(f.Schedule) + ".html"}
+	result.Logged = append(result.Logged,
+		"history: "+pictureBase(f.Schedule)+schedule.HistoryEnding, "picture: "+pictureBase(f.Schedule)+".html")
 	result.Replay = replay
 	if c.Replay == nil {
 		result.BySeed = c.seedCommand(test)

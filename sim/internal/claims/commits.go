@@ -32,7 +32,7 @@ func (t *Tally) commitsIn(h *model.History) (seen Observations) {
 	return seen
 }
 
-func (s commitObservations) warnings() (all []string) {
+func (s commitObservations) remarks() (all []string) {
 	if s.PastEnd != "" {
 		all = append(all, "a commit is past the end of the log: "+s.PastEnd+". Commit the offset of the last finished record plus 1")
 	}

@@ -71,7 +71,10 @@ func LaterWarning(later *input.Later) string {
 		"%.0f days later in %s. These later records are not judged", later.By.Hours()/24, where)
 }
 
-// Warnings returns the warnings that go with the answers.
-func (t *Tally) Warnings() []string {
-	return slices.Concat(t.Behaviour.ruleWarnings(), t.Behaviour.hopWarnings(), t.Seen.Commits.warnings())
+// NotCovered says about which parts of the program the answers say nothing.
+func (t *Tally) NotCovered() []string {
+	return slices.Concat(t.Behaviour.ruleWarnings(), t.Behaviour.hopWarnings())
 }
+
+// Remarks are about commits that are odd, but have broken no guarantee.
+func (t *Tally) Remarks() []string { return t.Seen.Commits.remarks() }

@@ -126,8 +126,8 @@ func (w World) NewTally() *claims.Tally {
 	return t
 }
 
-// SetupWarnings say how a simulation differs from production: in the versions of clients, in its date, and by its input.
-func (w World) SetupWarnings() []string {
+// Differences say how a simulation differs from production: in the versions of clients, in its date, and by its input.
+func (w World) Differences() []string {
 	all, _ := shipped.Warnings()
 	if judge := w.Hop.Judge; judge != nil && judge.FutureWarning != "" {
 		all = append(all, judge.FutureWarning)

@@ -107,8 +107,8 @@ func (c *ConfirmedFindings) allowsShortcuts(s schedule.Schedule) bool {
 	return c.shortcutFalseAlarms < maxShortcutFalseAlarms && !c.schedulesWithoutShortcuts[s.String()]
 }
 
-// ShortcutWarnings says how many runs have failed only with shortcuts.
-func (c *ConfirmedFindings) ShortcutWarnings() []string {
+// ShortcutRemarks says how many runs have failed only with shortcuts.
+func (c *ConfirmedFindings) ShortcutRemarks() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.shortcutFalseAlarms == 0 {

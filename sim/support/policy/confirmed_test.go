@@ -54,14 +54,14 @@ func TestWhichSchedulesHaveHadTheirWait(t *testing.T) {
 	}
 }
 
-func TestShortcutWarnings(t *testing.T) {
+func TestShortcutRemarks(t *testing.T) {
 	var confirmed ConfirmedFindings
 	confirmed.addCheckedRun(Run{}, []confirm.Step{{Check: confirm.WithoutShortcuts, Cleared: true}})
-	if got := confirmed.ShortcutWarnings(); got != nil {
+	if got := confirmed.ShortcutRemarks(); got != nil {
 		t.Errorf("after a late write: %q", got)
 	}
 	confirmed.addCheckedRun(Run{}, []confirm.Step{{Check: confirm.SameOrder}, {Check: confirm.WithoutShortcuts, Cleared: true, Unexplained: true}})
-	if got := confirmed.ShortcutWarnings(); len(got) != 1 || !strings.HasPrefix(got[0], "1 of the runs") {
+	if got := confirmed.ShortcutRemarks(); len(got) != 1 || !strings.HasPrefix(got[0], "1 of the runs") {
 		t.Errorf("after a false alarm: %q", got)
 	}
 }

@@ -289,5 +289,10 @@ func (c *faultCampaign) addBounds(out *campaign.Outcome) {
 	if c.dispatcher.backedOff.Load() {
 		out.Bounds.Omit(cover.Omission{What: "most restarts of a crash loop", Why: "it stored nothing new", Kind: cover.Simplified})
 	}
-	out.Warn(slices.Concat(state.confirmedFindings.ShortcutWarnings(), c.discovered.hop.FlagNotes)...)
+	out.Remark(state.confirmedFindings.ShortcutRemarks()...)
+	if notes := c.discovered.hop.FlagNotes; out.Conclusion.Status == sim.Held {
+		out.Bounds.NotCovered = append(out.Bounds.NotCovered, notes...)
+	} else {
+		out.Warn(notes...)
+	}
 }

@@ -105,7 +105,12 @@ func Untestable(text string) *Outcome {
 	return &Outcome{Report: &sim.Report{Conclusion: end}}
 }
 
-// Warn adds warnings to the conclusion.
+// Remark adds lines to the log. They have no bearing on the verdict.
+func (o *Outcome) Remark(lines ...string) {
+	o.Conclusion.Remarks = append(o.Conclusion.Remarks, lines...)
+}
+
+// Warn adds warnings to the conclusion of a test that has not held.
 func (o *Outcome) Warn(warnings ...string) {
 	o.Conclusion.Warnings = append(o.Conclusion.Warnings, warnings...)
 }
@@ -139,13 +144,15 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	}
 	if s.Out != "" && o.Replay == nil {
 		if err := out.SaveFailedCells(s.Out); err != nil {
-			out.Warn("the next test cannot try the failed cells first: " + err.Error())
+			out.Remark("the next test cannot try the failed cells first: " + err.Error())
 		}
 	}
 	out.Bounds.Omit(r.leftOut...)
-	if out.Warn(r.warnings...); out.Failure == nil {
+	if out.Failure == nil {
+		out.Bounds.NotCovered = append(out.Bounds.NotCovered, r.unjudged...)
 		return out, nil
 	}
+	out.Warn(r.unjudged...)
 	if open.endedBy != nil {
 		out.Warn("after that run, " + harness.In(open.endedBy).Error())
 	}

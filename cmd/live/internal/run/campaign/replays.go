@@ -218,7 +218,7 @@ func (r *runner) abandon(p played) {
 		return
 	}
 	if harness.In(p.err) != nil {
-		r.warnings = append(r.warnings, UnjudgedLine(p.run.Schedule, p.err))
+		r.unjudged = append(r.unjudged, UnjudgedLine(p.run.Schedule, p.err))
 		r.doubts = append(r.doubts, p.run.Doubts...)
 	}
 	if p.err != nil {

@@ -32,8 +32,8 @@ type runner struct {
 	ended    int         // runs, also those that the report does not count
 	lastEnd  time.Time   // of a run, or else began
 	estimate estimate
-	toldTime bool // of a slow test
-	warnings []string
+	toldTime bool     // of a slow test
+	unjudged []string // a line for each abandoned run that could not be judged
 	leftOut  []cover.Omission
 	doubts   []props.Broken
 	replays  map[string]*Replays // by the text of each schedule that has failed

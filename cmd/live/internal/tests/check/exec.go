@@ -9,10 +9,11 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/tests/corpus"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// notStruck is in the warning about a fault whose event did not come.
+// notStruck is in the sentence about a fault whose event did not come.
 const notStruck = "did not strike"
 
 // execCommand puts the flags of the case last, so that they can replace the seed.
@@ -38,6 +39,7 @@ type execResult struct {
 	Broken        []string
 	Runs          int
 	Warnings      []string
+	Bounds        cover.Bounds
 	Answers       []struct{ Claim, Verdict string }
 	Story         struct {
 		Cause struct{ Name, Client, Setting string }
@@ -66,8 +68,9 @@ func readExec(p corpus.Play, s site, end ending) (corpus.Outcome, error) {
 		return o, nil
 	}
 	saved, err := schedule.Load(p.Schedule)
-	if i := slices.IndexFunc(result.Warnings, func(w string) bool { return strings.Contains(w, notStruck) }); i >= 0 {
-		o.Missed = result.Warnings[i]
+	said := slices.Concat(result.Warnings, result.Bounds.NotCovered)
+	if i := slices.IndexFunc(said, func(w string) bool { return strings.Contains(w, notStruck) }); i >= 0 {
+		o.Missed = said[i]
 	} else if len(saved.Faults) > 0 && result.Runs == 0 {
 		o.Missed = "the test has ended before the run with faults"
 	}
