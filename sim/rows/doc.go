@@ -4,6 +4,6 @@
 //
 // This package is not for users of Hopcheck.
 //
-// Read reader.go first, then split.go. ids.go and forms.go find IDs, schemas.go reads records by a schema, and
-// values.go shortens values.
+// Read reader.go first, then split.go. ids.go and forms.go find IDs, schemas.go reads records by a schema,
+// values.go shortens values, and fold.go long lists.
 package rows

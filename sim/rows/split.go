@@ -16,12 +16,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
-const (
-	// mostFields limits the fields that a history keeps of a row. IDs are found in all of them.
-	mostFields = 200
-	// mostLayers limits how often a field may hold encoded data with another such field.
-	mostLayers = 16
-)
+// mostLayers limits how often a field may hold encoded data with another such field.
+const mostLayers = 16
 
 // node is a decoded value. It has fields of its own, and elements that may be rows of their own.
 type node struct {
@@ -175,7 +171,7 @@ func (r Reader) binary(n *node, name string, data []byte) {
 // join adds what another node has itself, with an ending on the name of each field.
 func (n *node) join(other *node, ending string) {
 	n.ids, n.opaque, n.err = append(n.ids, other.ids...), n.opaque || other.opaque, cmp.Or(n.err, other.err)
-	for _, f := range other.fields[:max(0, min(len(other.fields), mostFields-len(n.fields)))] {
+	for _, f := range other.fields {
 		n.fields = append(n.fields, [2]string{f[0] + ending, f[1]})
 	}
 }
@@ -222,6 +218,7 @@ func (n *node) split() (rows []*node) {
 		}
 	}
 	around := *envelope.flat()
+	around.fields = folded(around.fields)
 	for _, row := range rows {
 		for _, id := range row.ids {
 			inside[id] = true
@@ -267,10 +264,11 @@ func (n *node) form() (form string) {
 
 func (n *node) row() model.SinkRow {
 	row := model.SinkRow{ID: strings.Join(unique(n.ids), "+"), Opaque: n.opaque, Err: strings.ToValidUTF8(n.err, "?")}
-	if len(n.fields) > 0 {
-		row.Fields = make(map[string]string, min(len(n.fields), mostFields))
+	fields := folded(n.fields)
+	if len(fields) > 0 {
+		row.Fields = make(map[string]string, len(fields))
 	}
-	for _, f := range n.fields[:min(len(n.fields), mostFields)] {
+	for _, f := range fields {
 		row.Fields[shown(f[0], longestName)] = f[1]
 	}
 	return row

@@ -2,6 +2,8 @@ package rows
 
 import (
 	"encoding/json"
+	"math"
+	"math/big"
 	"regexp"
 	"strconv"
 	"strings"
@@ -45,13 +47,43 @@ func shownValue(text string, longest int) string {
 	return shown(text, longest)
 }
 
-// rounded drops the last digits of a fraction. They depend on the order in which a sum was added up.
+// The last digits of a floating-point sum depend on the order in which it was added up.
+const (
+	surelyExact   = 12 // digits that the order does not change
+	floatDigits   = 15 // a float64 with more has been rounded
+	mostDecimals  = 8  // of an amount
+	cents         = 2
+	largestAmount = 1e38 // of the type DECIMAL in most databases
+)
+
+// rounded drops the digits of a fraction that may depend on the order of a sum. It keeps all digits of an amount, and the cents of any
+// number.
 func rounded(n json.Number) string {
 	f, err := n.Float64()
 	if err != nil || !strings.ContainsAny(string(n), ".eE") {
 		return string(n)
 	}
-	return strconv.FormatFloat(f, 'g', 12, 64)
+	short := strconv.FormatFloat(f, 'g', surelyExact, 64)
+	if f == 0 || math.Abs(f) > largestAmount {
+		return short
+	}
+	exact, ok := new(big.Rat).SetString(string(n))
+	if !ok {
+		return short
+	}
+	decimals, _ := exact.FloatPrec()
+	text := exact.FloatString(decimals)
+	digits := len(strings.Trim(strings.Replace(text, ".", "", 1), "-0"))
+	isFloat := digits > floatDigits && text == strconv.FormatFloat(f, 'f', -1, 64)
+	switch {
+	case digits <= surelyExact && math.Abs(f) < math.Pow10(surelyExact):
+		return short
+	case decimals <= mostDecimals && !isFloat:
+		return text
+	case math.Abs(f) < math.Pow10(surelyExact-cents):
+		return short
+	}
+	return strings.TrimSuffix(strings.TrimRight(exact.FloatString(cents), "0"), ".")
 }
 
 // words cuts a line of text into its fields.

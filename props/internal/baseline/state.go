@@ -2,6 +2,7 @@ package baseline
 
 import (
 	"cmp"
+	"math"
 	"math/big"
 	"regexp"
 	"slices"
@@ -101,15 +102,25 @@ func (s State) tally(rows []fields, running bool) {
 				}
 			}
 		}
-		if f, _ := sum.Float64(); numeric && !sum.IsInt() {
-			s.set(SumOf+name, "", strconv.FormatFloat(f, 'g', 10, 64))
-		} else if numeric {
-			s.set(SumOf+name, "", sum.RatString())
+		if numeric {
+			s.set(SumOf+name, "", roundedSum(sum))
 		}
 	}
 	if !running {
 		s.set(RowsIn, "", strconv.Itoa(len(rows)))
 	}
+}
+
+// roundedSum keeps ten digits of a fraction, because its parts are rounded. It never drops cents.
+func roundedSum(sum *big.Rat) string {
+	const digits, withoutCents = 10, 1e8
+	switch f, _ := sum.Float64(); {
+	case sum.IsInt():
+		return sum.RatString()
+	case math.Abs(f) < withoutCents:
+		return strconv.FormatFloat(f, 'g', digits, 64)
+	}
+	return strings.TrimSuffix(strings.TrimRight(sum.FloatString(2), "0"), ".")
 }
 
 // Filled measures whether the fields that vary are empty, such as the time of a deletion. It looks at each row that belongs to one

@@ -46,6 +46,7 @@ var (
 	}
 	Batch   = Budget{Name: "a batch", Counts: "one compressed batch of Kafka records, unpacked", Unit: Bytes, Size: 100 * mib}
 	Rows    = Budget{Name: "unpacked rows", Counts: "the rows or lines in one record, object or output of a command", Size: 1_000_000}
+	Fields  = Budget{Name: "fields", Counts: "the fields with different names in one row, or the words in one line", Size: 10_000}
 	CSVRow  = Budget{Name: "a row of CSV", Counts: "one row, with all its cells", Unit: Bytes, Size: 64 * mib}
 	Layers  = Budget{Name: "layers", Counts: "compressions and encodings around each other", Size: MostLayers}
 	Nesting = Budget{Name: "nesting", Counts: "objects and lists in each other, in a sample or in what a program writes", Size: 1000}
@@ -57,7 +58,7 @@ var (
 
 // All returns the budgets, for the manual.
 func All() []Budget {
-	return []Budget{Log, Writes, Repeats, Written, Unpacked, Batch, Rows, CSVRow, Layers, Nesting, Disk}
+	return []Budget{Log, Writes, Repeats, Written, Unpacked, Batch, Rows, Fields, CSVRow, Layers, Nesting, Disk}
 }
 
 // Budget is a limit. It is also the error for what is over that limit.
