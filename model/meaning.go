@@ -72,8 +72,7 @@ func (e *Event) httpMeaning() Meaning {
 	method, url, _ := strings.Cut(e.Key, " ")
 	host, _, _ := strings.Cut(url, "/")
 	m := Meaning{Sink: method + " " + host, Does: Adds}
-	// 302 and 303 lead to the result of a request. Other redirects ask for the request again (RFC 9110, 15.4).
-	done := strings.HasPrefix(e.Note, "2") || strings.HasPrefix(e.Note, "302") || strings.HasPrefix(e.Note, "303")
+	done := strings.HasPrefix(e.Note, "2") || e.LeadsToResult()
 	switch {
 	case e.Kind == Return && !done, method == "GET", method == "HEAD", method == "OPTIONS":
 		m.Does = Reads
@@ -83,6 +82,12 @@ func (e *Event) httpMeaning() Meaning {
 		m.Place, m.Does = url, Removes
 	}
 	return m
+}
+
+// LeadsToResult reports whether an event is an HTTP response with 302 or 303, which may name the result of its request. Other redirects
+// ask for the request again (RFC 9110, 15.4).
+func (e *Event) LeadsToResult() bool {
+	return e.Kind == Return && e.Op == HTTP && (strings.HasPrefix(e.Note, "302") || strings.HasPrefix(e.Note, "303"))
 }
 
 var verbs = map[string]Action{

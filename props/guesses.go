@@ -73,10 +73,11 @@ var guesses = []Guess{
 	},
 	{If: "rows depend on earlier records, such as every tenth one", Then: "they may differ after a fault", Override: "`Role`", Asks: true},
 	// The record and the sink of a row: baseline/links.go, baseline/names.go and observe/calls.go
-	{If: "a row has two or three IDs, and one of them gives each record a row", Then: "it counts only for that record", Override: "a rule"},
+	{If: "a row has several IDs, and one of them gives each record a row", Then: "it counts only for that record", Override: "a rule"},
 	{If: "each row without an ID has a value that the rows of exactly one record have", Then: "it is a made-up ID, and the row belongs to that record", Override: "`Link`"},
-	{If: "a part of a path has a digit or a key, looks random, or has many values", Then: "such paths are one sink", Override: "`Name`"},
+	{If: "a part of a path has a digit or a key, looks random, or is one of more than six values from the records", Then: "such paths are one sink", Override: "`Name`"},
 	{If: "a POST has the header `Idempotency-Key`", Then: "only the first accepted request with that key adds rows", Override: "`Key`"},
+	{If: "each run without faults gets 302 or 303 from a sink", Then: "such a response means success there. Elsewhere it is no write", Override: "a rule"},
 	// Values: baseline/learn_state.go
 	{If: "a number has gone further than without faults, as a sum of 402 for 201, or a stock of 959 for 960", Then: "a record was repeated, and not lost", Override: "`SameState`, a rule"},
 	{If: "a number under a key of a topic depends on earlier records", Then: "it is a running total, and may be sent again", Override: "`Latest`, a rule"},

@@ -53,6 +53,18 @@ var rules = []group{
 		"call begin; call insert; call commit | 2: call begin; call begin; call insert; call rollback; call commit => holds",
 		"call begin; call insert => holds: insert: 8 rows",
 		"call begin; POST pay; call commit | 2: call begin; POST pay; call rollback; call begin; POST pay; call commit => duplicate",
+		// Redirects.
+		"POST pay | 2: POST pay; status 302 => lost",
+		"POST pay | 2: POST pay; status 302; POST pay => holds",
+		"POST pay; status 303 => holds",
+		"POST pay; POST form; status 302 | 2: POST pay; status 302; POST form; status 302 => lost: no effect in POST api:80/pay",
+		"POST pay | b5: POST pay; status 302 | 2: POST pay; status 302 => lost",
+		// Many paths are sinks of their own, unless they come from the records.
+		"POST a; POST b; POST c; POST d; POST e; POST f; POST g => holds: POST api:80/g: 8 rows",
+		// The message of a server, in a table for the records that it has refused.
+		"row paid $ID | *2: refused INVALID_RECORD; row review $ID why=#aaaa0000 | 2: refused INVALID_RECORD; row review $ID why=#bbbb0000 => holds",
+		"row paid $ID | *2: refused INVALID_RECORD; row review $ID why=#aaaa0000 | 2: refused INVALID_RECORD => lost",
+		"row t $ID s=NEW; send a | 2: refused INVALID_RECORD; row t $ID s=#bbbb0000 => asks: table t where s = 'TEXT'",
 		// Requests.
 		"once pay k=$ID | 2: once pay k=$ID; once pay k=$ID => holds",
 		"once pay k=$ID | *2: once pay k=100 => lost",
@@ -89,7 +101,8 @@ var rules = []group{
 		"send invoices | b2: | 2: => lost",
 		"send invoices | 2: " + strings.Repeat("send invoices;", 8) + " => duplicate: invoices/0@7 and 2 more",
 		"names insert $ID $PREV 100 | 2: => lost: 1 row for each record; a row counts for its first ID",
-		"names insert $ID $PREV 100 100 | 2: names insert $ID $PREV 100 100 => holds: as the record has without faults",
+		"names insert $ID $PREV 100 100 100 => holds: a row counts for its first ID",
+		"names insert $ID $PREV 100 100 100 | 2: => lost",
 		// Dead letters and other sinks.
 		"send invoices | 2: send dlq => holds",
 		"send invoices | 2: send dlq; send dlq => duplicate",
@@ -220,6 +233,13 @@ var rules = []group{
 	{stating(props.Sink{Name: "mails", Rows: 2}), []string{twoSends + " => lost: 1 of 2 rows"}},
 	{stating(props.Sink{Name: "m*i*s", Role: props.Ignored}, props.Sink{Name: "*", Role: props.Results}), []string{twoSends + " | 2: send invoices => holds"}},
 	{stating(props.Sink{Name: "invoices", Role: props.Results}), []string{twoSends + " | *2: send mails => lost"}},
+	{stating(props.Sink{Name: "objects done/*", Role: props.Results}), []string{
+		"put tmp/$ID; put done/$ID; remove tmp/$ID | 2: put tmp/$ID => lost",
+		"put tmp/$ID; put done/$ID; remove tmp/$ID => holds",
+	}},
+	{of(props.Delivery{Topic: model.HTTPRequests, Request: "POST /", Rest: time.Minute, Sinks: []props.Sink{{Name: "topic a", Rows: 1}}}), []string{
+		"ask; row t $ID; ok => lost: no effect in topic a", "ask; row t $ID; send a; ok => holds",
+	}},
 	{stating(props.Sink{Name: "api:80/*", Rows: 2}), []string{"POST a; POST b | 2: POST a; POST a => holds: POST api:80/*: 16 rows"}},
 	{stating(props.Sink{Name: "*", Varying: []string{"meta"}}), []string{
 		"send invoices meta.by=a | 2: send invoices meta.by=b => holds", "send invoices metal=a | 2: send invoices metal=b => asks",

@@ -53,6 +53,7 @@ func (t turn) do(verb, name string, rest []string) {
 	case "status": // of the last request. "fault" says that the test has made it
 		t.last().Kind, t.last().Outcome = model.Call, choose(len(rest) > 0, model.NotDone, "")
 		t.h.Append(model.Event{Kind: model.Return, Op: model.HTTP, Key: t.last().Key, Of: t.last().Seq, Note: name})
+		t.last().Rows = choose(t.last().LeadsToResult(), call.Rows, nil)
 	case "class": // of the input record. It must come first
 		t.last().Parts[0].Records[0].Class = name
 	case "input": // a further field of the input record

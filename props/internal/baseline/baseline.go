@@ -59,7 +59,7 @@ type Run struct {
 
 // Read reads a history of a program.
 func Read(p *Program, h *model.History) *Run {
-	run := &Run{Program: p, Run: observe.Read(h, p.Input, p.keyAt)}
+	run := &Run{Program: p, Run: observe.Read(h, p.Input, p)}
 	run.Rows = slices.DeleteFunc(run.Rows, func(r *row) bool { return p.Plain && r.Blank })
 	run.controlTopics, _ = model.IcebergControl(h)
 	run.dropUncommittedFiles()

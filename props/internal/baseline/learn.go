@@ -38,12 +38,14 @@ type lesson struct {
 
 // Learn adds to the baseline of a program what some runs agree on: see props.Delivery.LearnWithTail.
 func Learn(p Program, tail *model.History, runs []*model.History) *Reference {
-	s := &study{before: p.Ref.Sinks, ref: &Reference{
-		Folders: p.Ref.Folders, Owners: p.Ref.Owners, Either: p.Ref.Either, Links: p.Ref.Links, Ordered: p.Ref.Exact,
+	known := p.Ref
+	s := &study{before: known.Sinks, ref: &Reference{
+		Folders: known.Folders, Owners: known.Owners, Either: known.Either, Links: known.Links, Ordered: known.Exact,
 		Sinks: map[string]*Learnt{}, States: map[string]State{}, Fixed: map[string]State{},
 	}}
 	for name, known := range s.before {
 		s.ref.Sinks[name] = new(*known)
+		s.ref.Sinks[name].Direct = false // other records may get redirects
 	}
 	if p.Ref, p.Plain, p.Always = s.ref, false, nil; len(runs) == 0 {
 		return s.ref
@@ -61,6 +63,7 @@ func Learn(p Program, tail *model.History, runs []*model.History) *Reference {
 		l.findUnread()
 		l.findState()
 		l.findTrails()
+		l.findDirect()
 		l.findPhases()
 		if l.findUnjoined(); s.before == nil {
 			l.Unlinked, _ = s.linkFor(k)
@@ -68,6 +71,7 @@ func Learn(p Program, tail *model.History, runs []*model.History) *Reference {
 	}
 	s.findAlternatives()
 	s.findAnonymous()
+	s.findMostIDs(known.MostIDs)
 	s.ref.Exact = true
 	return s.ref
 }
@@ -105,6 +109,7 @@ func (s *study) findSinks() {
 		}
 		s.findOwners()
 		s.findLinks()
+		s.findUnwritten()
 	}
 	for _, name := range list.Set(list.Map(s.runs, func(run *Run) []string { return list.Map(run.Sinks, (*Sink).String) })...) {
 		s.lesson(name).findKeeping()
@@ -112,6 +117,20 @@ func (s *study) findSinks() {
 	if s.each((*Run).findSinks); s.before == nil {
 		findMarkers(s.runs[0])
 		s.each((*Run).findSinks)
+	}
+}
+
+// findUnwritten adds the stated results of a service that stores its requests, and writes to no topic and to no stated sink. They are
+// no fallback then, so each request lacks its row there.
+func (s *study) findUnwritten() {
+	first := s.runs[0]
+	stores := list.Any(first.Sinks, func(k *Sink) bool { return observe.Owners(k.Rows) != nil })
+	delivers := func(k *Sink) bool { return k.Is("topic") || k.Stated.Results() }
+	if first.Request == "" || !stores || list.Any(s.runs, func(run *Run) bool { return list.Any(run.Sinks, delivers) }) {
+		return
+	}
+	for _, stated := range list.Filter(first.Statements, Statement.Results) {
+		s.ref.Sinks[stated.Name] = &Learnt{IDs: true, Most: 1}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/list"
 	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
@@ -129,4 +130,18 @@ func (k *Sink) ByOffset() bool {
 			return err == nil && n == r.Of[0].Offset
 		})
 	})
+}
+
+// findDirect notes whether a web server accepts requests without a redirect. One run shows that: another may have met a gateway.
+func (l lesson) findDirect() {
+	l.Direct = list.Any(l.all, func(k *Sink) bool {
+		isRequest := len(k.Rows) > 0 && k.Run.Event(k.Rows[0].Seq).Op == model.HTTP
+		return isRequest && !list.Any(k.Rows, func(r *row) bool { return k.Run.Event(r.Seq).LeadsToResult() })
+	})
+}
+
+// AnswersDirectly implements [observe.Servers].
+func (p *Program) AnswersDirectly(server, path string, keys map[string]bool) bool {
+	known := p.Ref.Sinks[model.Printable(p.SinkAt(server, path, keys))]
+	return known != nil && known.Direct
 }

@@ -26,7 +26,20 @@ func (s *study) findOwners() {
 	s.each((*Run).attribute)
 }
 
-// allOwn reports whether each record that some rows name owns one of them.
+// findMostIDs finds how many IDs the row of one record has at most in these sinks. known is that for another input.
+func (s *study) findMostIDs(known map[string]int) {
+	s.ref.MostIDs = make(map[string]int)
+	for name := range s.ref.Owners {
+		s.ref.MostIDs[name] = known[name]
+		for _, run := range s.runs {
+			for _, r := range run.Sink(name).Rows {
+				s.ref.MostIDs[name] = max(s.ref.MostIDs[name], strings.Count(r.ID, observe.And)+1)
+			}
+		}
+	}
+}
+
+// allOwn reports whether each record that some rows name owns one of them. That is not so if the rows are batches.
 func allOwn(rows []*row, owner func([]string) string) bool {
 	var named, owning []string
 	for _, r := range rows {
@@ -34,7 +47,7 @@ func allOwn(rows []*row, owner func([]string) string) bool {
 			owning = append(owning, owner(r.IDs))
 		}
 	}
-	return list.All(rows, func(r *row) bool { return len(r.IDs) <= mostNamed }) && len(list.Set(owning)) == len(list.Set(named))
+	return len(list.Set(owning)) == len(list.Set(named))
 }
 
 // findLinks finds a link for each sink without IDs that has one. A linked sink may link the next.

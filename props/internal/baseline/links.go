@@ -45,9 +45,6 @@ var owners = map[string]func(ids []string) string{
 	"newest": slices.Max[[]string],
 }
 
-// mostNamed is how many IDs the row of one record may have. A row with more is a batch.
-const mostNamed = 3
-
 // attribute gives the rows their records. It takes made-up IDs out of the fields, so that runs agree on them.
 func (run *Run) attribute() {
 	for _, link := range run.Ref.Links {
@@ -62,7 +59,8 @@ func (run *Run) attribute() {
 		}
 	}
 	for _, r := range run.Rows {
-		if owner := owners[run.Ref.Owners[r.Sink]]; owner != nil && len(r.IDs) > 1 && len(r.IDs) <= mostNamed {
+		isBatch := len(r.IDs) > cmp.Or(run.Ref.MostIDs[r.Sink], Unlimited)
+		if owner := owners[run.Ref.Owners[r.Sink]]; owner != nil && len(r.IDs) > 1 && !isBatch {
 			r.IDs = []string{owner(r.IDs)}
 		}
 	}

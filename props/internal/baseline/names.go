@@ -51,10 +51,7 @@ func Split(name string) (kind, rest string) {
 
 // nameSinks gives each row its sink.
 func (run *Run) nameSinks() {
-	keys, names := make(map[string]bool), make(map[[2]string]string)
-	for at := range run.ByKey {
-		keys[at.Key] = true
-	}
+	keys, names := run.InputKeys(), make(map[[2]string]string)
 	for _, r := range run.Rows {
 		at := [2]string{r.Server, r.Path}
 		if names[at] == "" {
@@ -141,13 +138,15 @@ func fixed(part string, keys map[string]bool) string {
 	return part
 }
 
-// mostNames is how many fixed names a folder may have. More are data, such as the names of customers.
+// mostNames is how many names in a folder may come from the data, and still be sinks of their own, as types of events are. More are
+// values, such as the names of customers. Names that the program has chosen do not count.
 const mostNames = 6
 
-// varyingFolder returns a folder whose names are data although they look fixed: there are many, or each of two runs
+// varyingFolder returns a folder whose names are data although they look fixed: many come from the data, or each of two runs
 // with the same input has one that the other lacks. It returns "" if there is no such folder but the known ones.
 func (s *study) varyingFolder() string {
 	names := make(map[string][][]string) // by folder and run
+	ofData := make(map[string][]string)  // by folder
 	for i, run := range s.runs {
 		for _, k := range run.Sinks {
 			server := k.Rows[0].Server
@@ -158,6 +157,9 @@ func (s *study) varyingFolder() string {
 						names[folder] = make([][]string, len(s.runs))
 					}
 					names[folder][i] = append(names[folder][i], part)
+					if i == 0 && k.namedByData(part) {
+						ofData[folder] = append(ofData[folder], part)
+					}
 					folder += part + separator(server)
 				}
 			}
@@ -166,7 +168,17 @@ func (s *study) varyingFolder() string {
 	return list.Find(list.Without(list.Keys(names), s.ref.Folders), func(folder string) bool {
 		return list.Any(names[folder], func(a []string) bool {
 			differs := func(b []string) bool { return list.Without(a, b) != nil && list.Without(b, a) != nil }
-			return len(list.Set(a)) > mostNames || list.Any(names[folder], differs)
+			return len(list.Set(ofData[folder])) > mostNames || list.Any(names[folder], differs)
 		})
 	})
+}
+
+// namedByData reports whether a part of the sink's path may come from a record: only one record has rows there, or some record or row has
+// that value.
+func (k *Sink) namedByData(part string) bool {
+	has := func(f fields) bool {
+		return list.Any(list.Keys(f), func(name string) bool { return strings.EqualFold(f[name], part) || isDigestOf(f[name], part) })
+	}
+	ids := list.Set(list.Map(observe.Owners(k.Rows), func(rec *record) string { return rec.ID }))
+	return len(ids) == 1 || list.Any(list.Map(k.Run.Records, (*record).Fields), has) || list.Any(observe.FieldsOf(k.Rows), has)
 }

@@ -61,8 +61,11 @@ func parseState(text string) (all []condition) {
 	return all
 }
 
+// IsDigest reports whether a value stands for a long or private text.
+func IsDigest(value string) bool { return strings.HasPrefix(value, "#") }
+
 func isDigestOf(digest, text string) bool {
-	return strings.HasPrefix(digest, "#") && strings.HasSuffix(digest, fmt.Sprintf("%.4x", sha256.Sum256([]byte(text))))
+	return IsDigest(digest) && strings.HasSuffix(digest, fmt.Sprintf("%.4x", sha256.Sum256([]byte(text))))
 }
 
 // inState reports whether a row fits all conditions. A history has only the digest of a long or private text, and MySQL has 1 for true.
@@ -91,6 +94,9 @@ type Phase struct {
 }
 
 const anyValue = "*"
+
+// AnyText stands in a state for a text of which a history has only the digest.
+const AnyText = "TEXT"
 
 // fits reports whether a row is in this phase, in all fields but some.
 func (p Phase) fits(r *row, but []string) bool {
@@ -134,7 +140,8 @@ func versionsOf(r *row) []fields {
 }
 
 // unusualState describes what a row ends with, and no row has without faults. A word, a flag or a code is a clear sign. A count of
-// tries or a field that is no longer null may also be left by a try that has failed. It returns "" for a row that looks finished.
+// tries or a field that is no longer null may also be left by a try that has failed, and a long text may be the message
+// of a server. It returns "" for a row that looks finished.
 func (k *Sink) unusualState(r *row) (state string, clear bool) {
 	var signs, hints, counts []string
 	phases := list.Map(k.Phases, func(p Phase) fields { return p.Fields })
@@ -144,6 +151,7 @@ func (k *Sink) unusualState(r *row) (state string, clear bool) {
 		word := notInt != nil && is != "" && is != "true" && is != "false"
 		switch {
 		case len(own) == 1 && len(r.Versions) > 1, !ValidState(name + " = 1"): // no change has set it
+		case k.Stated.varies(name):
 		case word && len(usual) > 1 && list.Any(k.Phases, func(p Phase) bool { return p.End && p.Fields[name] == is }):
 			return "", false
 		case slices.Contains(usual, is), is != "" && slices.Contains(usual, anyValue), word && r.Of[0].HasValue(is):
@@ -153,6 +161,8 @@ func (k *Sink) unusualState(r *row) (state string, clear bool) {
 			hints = append(hints, name+" is not null")
 		case notInt == nil && slices.Contains(own, strconv.Itoa(n-1)):
 			hints, counts = append(hints, name+" >= "+is), append(counts, name)
+		case IsDigest(is):
+			hints = append(hints, name+" = '"+AnyText+"'")
 		case !word:
 			signs = append(signs, name+" = "+is)
 		case !strings.Contains(is, "'"):
@@ -207,7 +217,8 @@ func (k *Sink) guessParked() (moved bool) {
 	for _, r := range list.Filter(k.Left(), func(r *row) bool { return len(r.Of) == 1 && r.Of[0].Rejected() }) {
 		lacks := list.Any(k.Run.Results, func(other *Sink) bool { must, _ := other.Once(r.Of[0]); return other.Count(r.Of[0]) < must })
 		unstated := k.Stated.Role == "" && k.Stated.Rows == 0 && k.Run.Effects(r.Of[0], DeadLetters) == nil
-		if state, clear := k.unusualState(r); state != "" && (clear || lacks) && unstated && k.Run.Faulty() {
+		must, _ := k.Once(r.Of[0]) // if it needs no row here, then the row is unusual, and not its state
+		if state, clear := k.unusualState(r); state != "" && (clear || lacks && must > 0) && unstated && k.Run.Faulty() {
 			r.Sink, moved = k.Name+" where "+state, true
 		}
 	}

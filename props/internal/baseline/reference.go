@@ -4,10 +4,11 @@ package baseline
 type Reference struct {
 	Folders []string           `json:"folders,omitempty"` // paths whose next part varies
 	Sinks   map[string]*Learnt `json:"sinks"`
-	Mixed   bool               `json:"mixed,omitempty"`  // some records are dead letters
-	Owners  map[string]string  `json:"owners,omitempty"` // by sink: which ID of a row is that of its record
-	Either  [][]string         `json:"either,omitempty"` // sinks of which a record has exactly one
-	Links   []Link             `json:"links,omitempty"`  // each may need those before it
+	Mixed   bool               `json:"mixed,omitempty"`    // some records are dead letters
+	Owners  map[string]string  `json:"owners,omitempty"`   // by sink: which ID of a row is that of its record
+	MostIDs map[string]int     `json:"most_ids,omitempty"` // by sink of Owners: a row with more is a batch
+	Either  [][]string         `json:"either,omitempty"`   // sinks of which a record has exactly one
+	Links   []Link             `json:"links,omitempty"`    // each may need those before it
 
 	// These hold only for the input of the runs.
 	Exact   bool             `json:"exact,omitempty"`
@@ -55,6 +56,7 @@ type Learnt struct {
 	Keeps     bool     `json:"keeps,omitempty"`     // it removes a row only for a later record of its key
 
 	Grows    bool             `json:"grows,omitempty"`    // it is in a database, has no IDs, and no row is removed
+	Direct   bool             `json:"direct,omitempty"`   // in some run, it has accepted its requests without any redirect
 	Unjoined bool             `json:"unjoined,omitempty"` // a record gets a row there without its partner
 	Trends   map[string]Trend `json:"trends,omitempty"`   // by measure
 

@@ -79,7 +79,8 @@ func (p *Program) about(name string) (all Statement) {
 	return all
 }
 
-func (p *Program) keyAt(address string) string {
+// KeyAt implements [observe.Servers].
+func (p *Program) KeyAt(address string) string {
 	if !list.Any(p.Statements, func(s Statement) bool { return s.Key != "" }) { // the usual case, and much faster
 		return ""
 	}

@@ -58,7 +58,10 @@ func ofRecords(k *sink) (all []Value) {
 		want, held := k.Wanted(rec), k.Held(rec)
 		for _, name := range list.Filter(list.Keys(want...), observe.Inner) {
 			should := slices.Compact(baseline.Column(want, name))
-			if r := list.Find(held, func(r *row) bool { return r.Fields != nil && !slices.Contains(should, r.Fields[name]) }); r != nil {
+			differs := func(r *row) bool {
+				return r.Fields != nil && !slices.Contains(should, r.Fields[name]) && !isReason(k, rec, r.Fields[name])
+			}
+			if r := list.Find(held, differs); r != nil {
 				v := Value{Sink: k, Field: name, Is: r.Fields[name], Should: should, Record: rec, Row: r, Seqs: []int64{rec.Seq, r.Since}}
 				v.Repeats = baseline.FromZero.Beyond(v.Is, should[0]) || len(held) > len(want) || changedAgain(k, rec, name)
 				all = append(all, v)
@@ -66,6 +69,13 @@ func ofRecords(k *sink) (all []Value) {
 		}
 	}
 	return all
+}
+
+// isReason reports whether a value may be the message with which a server has refused a record, in a sink that only such records have.
+// A fault has its own message.
+func isReason(k *sink, rec *record, value string) bool {
+	onlyRejected := func() bool { return list.All(observe.Owners(k.Rows), (*record).Rejected) }
+	return baseline.IsDigest(value) && k.Least == 0 && rec.Rejected() && k.Run.Faulty() && onlyRejected()
 }
 
 // Measures finds those of a sink that differ from the wanted ones, of the kind that says most.

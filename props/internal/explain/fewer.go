@@ -2,7 +2,9 @@ package explain
 
 import (
 	"fmt"
+	"strings"
 
+	"github.com/hopcheck/hopcheck/props/internal/baseline"
 	"github.com/hopcheck/hopcheck/props/internal/excuse"
 	"github.com/hopcheck/hopcheck/props/internal/list"
 )
@@ -58,6 +60,9 @@ func askFewer(q *excuse.Question) string {
 
 // Hint says how a test can do without a question, or returns "".
 func Hint(q *excuse.Question) string {
+	if q.Reason == excuse.Parked && strings.Contains(q.Sink.Name, "'"+baseline.AnyText+"'") {
+		return "Replace " + baseline.AnyText + " by the value that the program stores. The test keeps no long texts."
+	}
 	if !lacksRows(q) {
 		return ""
 	}

@@ -29,8 +29,8 @@ func PlaceOf(e *model.Event) string {
 }
 
 // readCalls applies the calls that took effect. known are the servers whose tables say what they stored.
-func (run *Run) readCalls(known []string, keyAt func(string) string) {
-	added := make(map[address]bool)
+func (run *Run) readCalls(known []string, servers Servers) {
+	added, keys := make(map[address]bool), run.InputKeys()
 	for _, e := range run.committedCalls() {
 		if e.Lake != nil { // the table says which rows it has
 			continue
@@ -46,6 +46,9 @@ func (run *Run) readCalls(known []string, keyAt func(string) string) {
 			_, server, _ = strings.Cut(m.Sink, " ")
 			space, r.Path = server, strings.TrimPrefix(e.Key, m.Sink)
 		}
+		if e.LeadsToResult() && servers.AnswersDirectly(r.Server, r.Path, keys) { // it leads elsewhere, as to a login page
+			continue
+		}
 		r.Request = list.Any(known, func(listens string) bool { return serves(listens, server) })
 		if database := model.DatabaseOf(e.Op); database != "" && slices.Contains(known, database) {
 			r.Request, r.Stored, r.Line = true, true, "" // it may have changed nothing, so not even its order counts
@@ -54,7 +57,7 @@ func (run *Run) readCalls(known []string, keyAt func(string) string) {
 		}
 		if len(data) == 0 && (m.Does == model.Adds || m.Does == model.Replaces) {
 			r.Blank, data = true, make([]model.SinkRow, 1)
-		} else if key := keyAt(r.Server + r.Path); key != "" && m.Does == model.Adds {
+		} else if key := servers.KeyAt(r.Server + r.Path); key != "" && m.Does == model.Adds {
 			m.Place = cmp.Or(data[0].Fields[model.KeyField(key)], m.Place)
 		}
 		r.Placed = m.Place != ""

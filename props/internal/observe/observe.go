@@ -44,8 +44,16 @@ type Run struct {
 	rejected map[string]int64 // by ID: the last request
 }
 
-// Read reads a history. keyAt names the field with the idempotency key of the requests to an address, or returns "".
-func Read(h *model.History, in Input, keyAt func(address string) string) *Run {
+// Servers is what a history does not show of the web servers in it.
+type Servers interface {
+	// KeyAt names the field with the idempotency key of the requests to an address, or returns "".
+	KeyAt(address string) string
+	// AnswersDirectly reports whether a server sends no redirect for a request that it carries out. keys are those of the input.
+	AnswersDirectly(server, path string, keys map[string]bool) bool
+}
+
+// Read reads a history.
+func Read(h *model.History, in Input, servers Servers) *Run {
 	run := &Run{History: h, Audit: model.Audit(h), in: in, ByID: map[string]*Record{}, ByKey: map[Key][]*Record{}, slots: map[address]*Slot{}}
 	run.Unfinished = run.First(func(e *model.Event) bool {
 		return e.Kind == model.Alert && e.Proc == "" && (e.Op == model.NotDrained || e.Op == model.EndedEarly)
@@ -54,11 +62,20 @@ func Read(h *model.History, in Input, keyAt func(address string) string) *Run {
 	run.readRecords()
 	run.readKin()
 	run.readTopics()
-	run.readCalls(run.readTables(), keyAt)
+	run.readCalls(run.readTables(), servers)
 	run.readVersions()
 	run.joinLakeRows()
 	run.readObjects()
 	return run
+}
+
+// InputKeys returns the keys of all records.
+func (run *Run) InputKeys() map[string]bool {
+	keys := make(map[string]bool)
+	for at := range run.ByKey {
+		keys[at.Key] = true
+	}
+	return keys
 }
 
 // Event returns an event by its Seq.
