@@ -176,6 +176,12 @@ var pairs = []pair{
 			t.upsertAt("settings", "1", "-", choose(t.fault, "leader=b", "leader=a"))
 		}
 	}},
+	{excuse.Diverted, yes, usual, func(t turn) { // the dead letter does not say whose it is
+		if t.unless(!t.fault, "dlq", "-", "error=timeout"); !t.wrong {
+			t.produce("invoices")
+		}
+		t.unless(t.fault, "payments", "-", "cents=5")
+	}},
 	{excuse.Unwritten, yes, usual, func(t turn) {
 		t.h.Append(model.Event{Kind: model.Observe, Op: model.Table, Key: model.SQL})
 		t.unless(t.wrong, "invoices")

@@ -179,7 +179,7 @@ func (d Delivery) Ordered(h *model.History) bool { return diff.HasOrder(d.run(h)
 
 // Compares reports whether [SameTotals] and [SameValues] judge a run. They need a [Reference] for its input. They do
 // not judge it if input was left or removed, if a partition was added, or if it has a fallback or other dead
-// letters than the reference.
+// letters than the reference. For one such record, [Delivery.LearnWithout] makes it comparable.
 func (d Delivery) Compares(h *model.History) bool { return d.exact(h) && excuse.Compares(d.run(h)) }
 
 // OtherState reports whether some value in a history differs from the reference.

@@ -8,6 +8,8 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/baseline"
+	"github.com/hopcheck/hopcheck/props/internal/diff"
+	"github.com/hopcheck/hopcheck/props/internal/excuse"
 	"github.com/hopcheck/hopcheck/props/internal/list"
 )
 
@@ -30,6 +32,7 @@ func (r *Reference) UnmarshalJSON(text []byte) error {
 func (r *Reference) General() *Reference {
 	all := r.all
 	all.Exact, all.Ordered, all.Records, all.States, all.Fixed, all.Anonymous = false, false, nil, nil, nil, nil
+	all.Without = nil
 	return &Reference{all}
 }
 
@@ -47,6 +50,26 @@ func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Re
 	ref := &Reference{*baseline.Learn(*d.program(), tail, runs)}
 	recordLesson(d, tail, runs, ref)
 	return ref
+}
+
+// Diverted returns the records of a run that have a dead letter or a fallback, if these may explain why a sum differs. Each is a rank,
+// as in [Delivery.Orders]. The run has a [Question] until its Reference comes from [Delivery.LearnWithout].
+func (d Delivery) Diverted(h *model.History) (ranks []int) {
+	if run := d.run(h); excuse.NeedsWithout(run) {
+		for _, rec := range diff.Diverted(run) {
+			ranks = append(ranks, rec.Rank)
+		}
+	}
+	return ranks
+}
+
+// LearnWithout returns the Reference of d for one run. others is a run without faults that lacks its [Delivery.Diverted] records, or
+// nil if no record is left.
+func (d Delivery) LearnWithout(others *model.History) *Reference {
+	p := d.program()
+	all := *p.Ref
+	all.Without = baseline.LearnWithout(p, others)
+	return &Reference{all}
 }
 
 // hasSink reports whether some sink of the Reference fits.

@@ -148,7 +148,7 @@ var rules = []group{
 		"row orders $ID user_id=$N; send items - order_id=$N => holds: but that may be chance",
 		// Values.
 		"row sums 1 - n=$N | 7: => totals: n is 7; without faults it is 8",
-		"row sums 1 - n=$N | 7: send dlq => holds",
+		"row sums 1 - n=$N | 7: send dlq => asks: What must table sums hold",
 		"row sums 1 - n=$N | 7: event - fault note=adds-partition => holds",
 		"send parts - n=0.25 | 2: => totals: the sum of n is 1.75; without faults it is 2",
 		"send invoices; row sums 1 - n=$N | 7: send invoices; row sums 1 - n=9 => totals: question [duplicate]",

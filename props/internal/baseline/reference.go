@@ -16,6 +16,8 @@ type Reference struct {
 	Records []Expected       `json:"records,omitempty"` // by rank
 	States  map[string]State `json:"states,omitempty"`  // by sink
 	Fixed   map[string]State `json:"fixed,omitempty"`   // by sink: measures that only raise questions
+	// Without is only for one run, whose dead letters and fallbacks it lacks.
+	Without *Without `json:"without,omitempty"`
 	// Anonymous says by sink how many of [Run].AnonymousRows each run has, if unreadable records were requested.
 	Anonymous map[string]int `json:"anonymous,omitempty"`
 }

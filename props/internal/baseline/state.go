@@ -157,6 +157,15 @@ func number(text string) *big.Rat {
 	return n
 }
 
+// CompareNumbers is like [cmp.Compare]. No value is 0. ok is false unless both are numbers.
+func CompareNumbers(a, b string) (order int, ok bool) {
+	x, y := number(cmp.Or(a, "0")), number(cmp.Or(b, "0"))
+	if x == nil || y == nil {
+		return 0, false
+	}
+	return x.Cmp(y), true
+}
+
 // KeyedByTime reports whether the program gives the rows of a table keys that depend on the clock, such as the present minute. Such
 // a key has a number or a date that is not the same in all runs without faults.
 func (k *Sink) KeyedByTime() bool {

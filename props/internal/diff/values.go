@@ -36,8 +36,11 @@ type Value struct {
 
 // Values compares the values in a sink with the baseline, which must be for the input of the run.
 func Values(k *sink) []Value {
+	if k.Run.Ref.Without != nil {
+		return AfterDetours(k)
+	}
 	if k.Guess != baseline.OnlyMarkers {
-		if !k.Values || k.Role != baseline.Results || k.Unreadable(false) != "" || Purged(k) {
+		if !hasValues(k) {
 			return nil
 		}
 		if found := ofRecords(k); found != nil && !k.Uncounted {
@@ -45,6 +48,11 @@ func Values(k *sink) []Value {
 		}
 	}
 	return Measures(k, k.Run.Ref.States[k.Name])
+}
+
+// hasValues reports whether a sink holds results with values that can be compared.
+func hasValues(k *sink) bool {
+	return k.Values && k.Role == baseline.Results && k.Unreadable(false) == "" && !Purged(k)
 }
 
 // Purged reports whether a run has deleted rows without IDs from a sink that only grows without faults. Its sums then say nothing.

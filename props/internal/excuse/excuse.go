@@ -62,6 +62,7 @@ const (
 	Differs     // it has another value
 	Unlinked    // the same, but its rows may belong to records
 	Fixed       // the same, but that value may not depend on the input
+	Diverted    // the same, and it is not known whether dead letters or fallbacks explain that
 	Unwritten   // it is a whole database without a committed write
 
 	Reasons // is their number

@@ -13,8 +13,20 @@ import (
 
 // This file decides about differences that belong to a sink, and to no single record.
 
-// Compares reports whether the values of a run must be those of its baseline. A fallback or a dead letter excuses them.
-func Compares(run *baseline.Run) bool { return processedAll(run) && diff.Detours(run) == nil }
+// Compares reports whether the values of a run must be those of its baseline. After a dead letter or a fallback, that needs a run
+// without its record. With several such records, any of them may have had its effect, so another value is only a question.
+func Compares(run *baseline.Run) bool {
+	if !processedAll(run) || run.Ref.Without == nil {
+		return processedAll(run) && diff.Detours(run) == nil
+	}
+	diverted := diff.Diverted(run)
+	return len(diverted) == 1 && len(diverted[0].Kin) <= 1 && diverted[0].Resent == nil
+}
+
+// NeedsWithout reports whether a run without the diverted records may explain the values of a run.
+func NeedsWithout(run *baseline.Run) bool {
+	return run.Ref.Without == nil && list.Any(aboutValues(run), func(q *Question) bool { return q.Reason == Diverted })
+}
 
 // processedAll reports whether a run has processed the same input as its baseline.
 func processedAll(run *baseline.Run) bool {
@@ -82,8 +94,11 @@ func Questions(run *baseline.Run, records []*Verdict) (all []*Question) {
 // aboutValues asks about the values that differ. If only a guessed dead letter or fallback would excuse them, it asks about that.
 func aboutValues(run *baseline.Run) (all []*Question) {
 	detours := list.Map(diff.Detours(run), run.Of)
-	if !processedAll(run) || !list.All(detours, func(k *sink) bool { return k.Guessed(k.Role) }) {
+	if !processedAll(run) {
 		return nil
+	}
+	if !list.All(detours, func(k *sink) bool { return k.Guessed(k.Role) }) {
+		return afterDetours(run)
 	}
 	for _, k := range run.Sinks {
 		if !k.LeadsOn() {
@@ -94,6 +109,23 @@ func aboutValues(run *baseline.Run) (all []*Question) {
 		all[i] = &Question{Reason: Fallback, Sink: detours[0], Value: all[i].Value, About: []string{all[i].About[0], Totals, Values}}
 		if detours[0].Role == baseline.DeadLetters {
 			all[i].Reason = deadIn(detours[0])
+		}
+	}
+	return all
+}
+
+// afterDetours asks about the values that the dead letters and fallbacks of a run are not known to explain.
+func afterDetours(run *baseline.Run) (all []*Question) {
+	for _, k := range list.Filter(run.Sinks, func(k *sink) bool { return !k.LeadsOn() }) {
+		switch found := diff.AfterDetours(k); {
+		case found == nil:
+		case Compares(run):
+			all = append(all, valuesIn(k)...)
+		default:
+			for _, v := range found {
+				about := map[bool]string{false: Lost, true: Duplicate}[v.Repeats]
+				all = append(all, &Question{Reason: Diverted, Sink: k, Value: &v, About: []string{about, stateKind(k)}})
+			}
 		}
 	}
 	return all

@@ -189,7 +189,11 @@ func value(v diff.Value) string {
 	case v.Measure != baseline.RowsIn:
 		what += " with " + v.Field + " " + v.Cell
 	}
-	return fmt.Sprintf("%s: %s is %s; without faults it is %s", where, what, cmp.Or(is, absent), cmp.Or(should, absent))
+	text := fmt.Sprintf("%s: %s is %s; without faults it is %s", where, what, cmp.Or(is, absent), cmp.Or(should, absent))
+	if run := v.Sink.Run; run.Ref.Without != nil && !v.Repeats {
+		text += fmt.Sprintf(", even without the %s in %s", Plural(len(diff.Diverted(run)), "record"), diff.Detours(run)[0].Sink)
+	}
+	return text
 }
 
 // only returns the values in a cell that another lacks, or "".

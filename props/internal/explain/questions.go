@@ -46,6 +46,8 @@ func Seen(run *baseline.Run, q *excuse.Question) string {
 		return value(*q.Value) + deletions(k)
 	case lacksRows(q):
 		return seenFewer(q)
+	case q.Reason == excuse.Diverted && run.Ref.Without == nil:
+		return value(*q.Value) + ". The run also has a row in " + diff.Detours(run)[0].Sink + ", and the test cannot find out what that explains"
 	case k != q.Value.Sink:
 		return value(*q.Value) + ". The run also has a row in " + k.Name
 	}
@@ -125,6 +127,8 @@ func Ask(run *baseline.Run, q *excuse.Question) (asks string, yes, no []Correcti
 		return say("Must %s be empty at the end?", k), stating(statement{Role: baseline.Temporary}, k), stating(ignored, k)
 	case excuse.Filtered:
 		return "Which records may the program skip?", nil, nil
+	case excuse.Diverted:
+		return say("What must %s hold after a dead letter or a fallback?", k), nil, nil
 	case excuse.Skipped:
 		return "Does the program skip some records on purpose, or store no ID for them?", []Correction{{Filters: true}}, stating(results, run.Results...)
 	case excuse.Latest:

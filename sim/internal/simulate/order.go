@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -33,13 +34,22 @@ func (p *Paces) InOrder(order []int) scenario.World {
 }
 
 // Ordered returns some input at [SlowPace], in an order of [props.Delivery.Orders]. The order within a partition stays, so that
-// a program which mixes that up is not excused.
-func Ordered(all []scenario.Input, partitions int, identify tap.Identify, order []int) []scenario.Input {
+// a program which mixes that up is not excused. It drops the records that are [policy.LeftOut].
+func Ordered(input []scenario.Input, partitions int, identify tap.Identify, order []int) []scenario.Input {
+	var all []scenario.Input
+	var turns []int // the place of each in the order: 0 without a rank, and -1 if the order lacks it
+	for i, rank := range ranksOf(input, identify) {
+		switch {
+		case rank == noRank:
+			all, turns = append(all, input[i]), append(turns, 0)
+		case !slices.Contains(order, policy.LeftOut(rank)):
+			all, turns = append(all, input[i]), append(turns, slices.Index(order, rank))
+		}
+	}
 	partition, known := partitionOf(all, partitions)
 	if !known {
 		return SlowPace.Of(all, partitions)
 	}
-	turns := turnsIn(order, all, identify)
 	latestTurn := make(map[int]int) // by partition
 	indexes := make([]int, len(all))
 	for i, in := range all {
@@ -55,26 +65,29 @@ func Ordered(all []scenario.Input, partitions int, identify tap.Identify, order 
 	return spaced(ordered, slowGapFor(len(all)))
 }
 
-// turnsIn returns the turn of each input, which is its place in an order. It is 0 for an input that has no ID or is aborted, and -1 for
-// one that the order lacks.
-func turnsIn(order []int, all []scenario.Input, identify tap.Identify) []int {
+// noRank is for an input that has no ID, or is aborted.
+const noRank = -1
+
+// ranksOf returns the rank of each input.
+func ranksOf(all []scenario.Input, identify tap.Identify) []int {
 	ids := make([]string, len(all))
-	turnByID := make(map[string]int)
+	rankByID := make(map[string]int)
 	for i, in := range all {
 		id, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
 		if id != "" && in.Kind != model.InputAborted {
 			ids[i] = slices.Max(strings.Split(id, props.And)) // its other IDs refer to earlier records
-			turnByID[ids[i]] = 0
+			rankByID[ids[i]] = 0
 		}
 	}
-	for rank, id := range slices.Sorted(maps.Keys(turnByID)) {
-		turnByID[id] = slices.Index(order, rank)
+	for rank, id := range slices.Sorted(maps.Keys(rankByID)) {
+		rankByID[id] = rank
 	}
-	turns := make([]int, len(all))
+	rankByID[""] = noRank
+	ranks := make([]int, len(all))
 	for i, id := range ids {
-		turns[i] = turnByID[id]
+		ranks[i] = rankByID[id]
 	}
-	return turns
+	return ranks
 }
 
 // partitionOf returns a function that gives the partition of an input. known is false if some record has neither a key nor an Input.Lane,

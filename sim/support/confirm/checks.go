@@ -11,15 +11,16 @@ type Check string
 
 // The checks.
 const (
-	WithoutShortcuts Check = "without shortcuts"
-	FullBaseline     Check = "full baseline"
-	SameOrder        Check = "same order"
-	FullRest         Check = "full rest"
-	WholeRun         Check = "whole run"
-	Alone            Check = "alone"
-	EarlierRounds    Check = "earlier rounds"
-	NewBaseline      Check = "new baseline"
-	LongWait         Check = "long wait"
+	WithoutShortcuts   Check = "without shortcuts"
+	WithoutDeadLetters Check = "without dead letters"
+	FullBaseline       Check = "full baseline"
+	SameOrder          Check = "same order"
+	FullRest           Check = "full rest"
+	WholeRun           Check = "whole run"
+	Alone              Check = "alone"
+	EarlierRounds      Check = "earlier rounds"
+	NewBaseline        Check = "new baseline"
+	LongWait           Check = "long wait"
 	// WithShortcuts has no row. It is the control of [WithoutShortcuts].
 	WithShortcuts Check = "with shortcuts"
 )
@@ -51,6 +52,8 @@ var table = []row{
 	// The run had a shortcut: a faster clock, or the test has aborted the transaction of a dead process. Play it without any.
 	// The shortcut explains a failure only if it fails again each time with it.
 	{Check: WithoutShortcuts, needed: Facts.suspect, keepsNew: always, tries: 2, control: WithShortcuts},
+	// A sum differs, and some records have a dead letter or a fallback. Compare it with a run without faults that lacks these records.
+	{Check: WithoutDeadLetters, needed: anyRun, keepsNew: always},
 	// The baseline has fewer runs without faults than there are for this input. Judge the run by all of them.
 	{Check: FullBaseline, needed: finds(UsesBaseline), keepsNew: always},
 	// The result may depend on the order of the records. Judge the run by runs without faults that have its order.

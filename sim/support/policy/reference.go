@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -16,7 +17,7 @@ func (t *Tester) NewClaimsEvent(spec RunSpec, h *model.History, pending ...model
 	p, s := t.Profile, spec.Schedule
 	switch {
 	case t.Capabilities.SimulatedBaseline:
-		return p.deliveryWithReference(spec.reference).Note(h)
+		return p.deliveryWithReference(cmp.Or(spec.referenceWithoutDeadLetters, spec.reference)).Note(h)
 	case !hasSpecialInputShape(s) && s.Midnight == 0:
 	case !p.knowsExpectedResults(s.Input) && len(s.Faults) == 0: // it is its own reference, so it can only be stuck
 		whole := confirm.Unjudged(h)

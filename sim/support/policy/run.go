@@ -18,7 +18,7 @@ type RunSpec struct {
 	// Pace is for a run without faults.
 	Pace input.Pace `json:",omitzero"`
 	// RecordOrder, if set, gives one replica the records one by one, in an order of [props.Delivery.Orders]. SlowerInput leaves
-	// more time between them.
+	// more time between them. An entry may be [LeftOut].
 	RecordOrder []int `json:",omitzero"`
 	SlowerInput bool  `json:",omitzero"`
 
@@ -34,6 +34,8 @@ type RunSpec struct {
 
 	// reference judges the run if the baseline is simulated.
 	reference *props.Reference
+	// referenceWithoutDeadLetters replaces it after the check of that name.
+	referenceWithoutDeadLetters *props.Reference
 }
 
 // Purpose says what a run is for.

@@ -23,6 +23,8 @@ type Tester struct {
 
 	// simulatedBaselineByPace are the baseline runs of this schedule. A [Baseline] does not keep them, because a campaign has many inputs.
 	simulatedBaselineByPace map[input.Pace]*model.History
+	// simulatedRunsByRecordOrder are those that lack the dead letters of this schedule.
+	simulatedRunsByRecordOrder map[string]*model.History
 	// holdsExtendBaselineLock says that this schedule may add a run to Baseline.
 	holdsExtendBaselineLock bool
 }
@@ -113,6 +115,7 @@ func (t *Tester) applicableChecks(r Run, f confirm.Facts) (checks []confirm.Chec
 	}
 	add(confirm.FullRest, r.NeedsFullRest)
 	add(confirm.WholeRun, r.EndedAtLoss)
+	add(confirm.WithoutDeadLetters, len(r.Broken) == 0 && t.needsRunWithoutDeadLetters(r))
 	if len(f.Broken)+len(f.Questions) == 0 {
 		return checks
 	}
@@ -129,14 +132,15 @@ func (t *Tester) applicableChecks(r Run, f confirm.Facts) (checks []confirm.Chec
 // actionsByCheck returns what each check does with a run.
 func (t *Tester) actionsByCheck(ctx context.Context) map[confirm.Check]func(Run) Run {
 	return map[confirm.Check]func(Run) Run{
-		confirm.WithoutShortcuts: func(r Run) Run { return t.replay(ctx, r, RunSpec{}) },
-		confirm.WithShortcuts:    func(r Run) Run { return t.replay(ctx, r, RunSpec{Shortcuts: r.Spec.Shortcuts}) },
-		confirm.FullBaseline:     func(r Run) Run { return t.judgeByFullBaseline(ctx, r) },
-		confirm.SameOrder:        func(r Run) Run { return t.judgeInSameRecordOrder(ctx, r) },
-		confirm.FullRest:         func(r Run) Run { return t.replay(ctx, r, RunSpec{FullRest: true}) },
-		confirm.WholeRun:         func(r Run) Run { return t.replay(ctx, r, RunSpec{NoEarlyEnd: true}) },
-		confirm.NewBaseline:      func(r Run) Run { return t.judgeByExtendedBaseline(ctx, r) },
-		confirm.LongWait:         func(r Run) Run { return t.replay(ctx, r, RunSpec{MustWait: true}) },
+		confirm.WithoutShortcuts:   func(r Run) Run { return t.replay(ctx, r, RunSpec{}) },
+		confirm.WithShortcuts:      func(r Run) Run { return t.replay(ctx, r, RunSpec{Shortcuts: r.Spec.Shortcuts}) },
+		confirm.WithoutDeadLetters: func(r Run) Run { return t.judgeWithoutDeadLetters(ctx, r) },
+		confirm.FullBaseline:       func(r Run) Run { return t.judgeByFullBaseline(ctx, r) },
+		confirm.SameOrder:          func(r Run) Run { return t.judgeInSameRecordOrder(ctx, r) },
+		confirm.FullRest:           func(r Run) Run { return t.replay(ctx, r, RunSpec{FullRest: true}) },
+		confirm.WholeRun:           func(r Run) Run { return t.replay(ctx, r, RunSpec{NoEarlyEnd: true}) },
+		confirm.NewBaseline:        func(r Run) Run { return t.judgeByExtendedBaseline(ctx, r) },
+		confirm.LongWait:           func(r Run) Run { return t.replay(ctx, r, RunSpec{MustWait: true}) },
 	}
 }
 
@@ -153,7 +157,7 @@ func (t *Tester) replay(ctx context.Context, earlier Run, spec RunSpec) Run {
 
 // judgeByReference judges a run again, by another reference.
 func (t *Tester) judgeByReference(r Run, reference *props.Reference) Run {
-	r.Spec.reference = reference
+	r.Spec.reference, r.Spec.referenceWithoutDeadLetters = reference, nil
 	return t.judgeByClaimsEvent(r, t.Profile.deliveryWithReference(reference).Note(r.History))
 }
 

@@ -162,8 +162,11 @@ func (in *runInput) recordsOfRound(number int, s schedule.Schedule, pace sim.Pac
 			all[i] = sim.Input(input.Together(engine.Input(all[i])))
 		}
 		all[i].At = at
-		if i < plan.Records {
+	}
+	for i, left := 0, len(all); i < plan.Records && left > 0; i++ {
+		if !slices.Contains(in.setup.spec.RecordOrder, policy.LeftOut(i)) {
 			in.activity.hasWriteByRecordID[rows.ID(first+i)] = false
+			left--
 		}
 	}
 	return all
