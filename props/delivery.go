@@ -49,6 +49,8 @@ type Delivery struct {
 	// These too are only saved with a history.
 	Rules []string `json:",omitempty"`
 	Blind []string `json:",omitempty"`
+	// Ruled names the sinks in which the rules notice a loss. A missing row or another value there breaks no other property.
+	Ruled []string `json:",omitempty"`
 	// With are the kinds of input that were requested, such as [model.InputResent].
 	With []string `json:",omitempty"`
 
@@ -77,7 +79,8 @@ func (d Delivery) program() *baseline.Program {
 	p := &baseline.Program{
 		Input: observe.Input{Topic: d.Topic, Reads: d.Reads, Joins: d.Joins, With: d.With, Entities: d.Entities},
 		Group: d.Group, Request: d.Request, Rest: d.Rest, Compacted: d.Compacted, Windows: d.Windows, Filters: d.Filters,
-		MayWait: d.MayWait, Claims: d.Claims, Rules: d.Rules, PerEvent: slices.Contains(d.Claims, OncePerEventClaim), Pipeline: d.Pipeline.inner(),
+		MayWait: d.MayWait, Claims: d.Claims, Rules: d.Rules, Ruled: d.Ruled,
+		PerEvent: slices.Contains(d.Claims, OncePerEventClaim), Pipeline: d.Pipeline.inner(),
 		Statements: list.Map(d.Sinks, Sink.inner), Stages: list.Map(d.Stages, Stage.inner), Ref: &cmp.Or(d.Reference, new(Reference)).all,
 	}
 	if d.Reference == nil {

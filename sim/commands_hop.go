@@ -73,15 +73,13 @@ func (f FoundHop) Tally() *Tally {
 	return &Tally{b.NewTally()}
 }
 
-// SetBlind notes the rules that also hold if the program writes nothing. A caller of [Hop.Find] finds them itself.
-func (f *FoundHop) SetBlind(rules []string) {
-	f.Delivery.Blind = rules
-	f.World.hop.Judge.Blind = rules
-}
-
-// SetUnprotected notes kinds of write for the bounds of a report. A caller of [Hop.Find] finds them itself.
-func (f *FoundHop) SetUnprotected(unprotected, unknown []string) {
-	f.World.hop.Judge.Protection = protect.Findings{Unprotected: unprotected, Unknown: unknown}
+// Protect notes which writes the claims and the rules protect. A caller of [Hop.Find] finds that out itself. The properties may change.
+func (f *FoundHop) Protect(found protect.Findings) {
+	judge := f.World.hop.Judge
+	judge.Protect(found)
+	f.Delivery.Claims, f.Delivery.Blind, f.Delivery.Ruled = judge.Claims, judge.Blind, judge.Ruled
+	f.World.Properties, f.World.Measured = judge.Properties()
+	f.World = f.World.Synced()
 }
 
 // NoEffect is the error of [Hop.Find] and [Hop.World] if a program reads Topic, but writes nothing that has the ID
@@ -190,6 +188,8 @@ func SendRequests(ctx context.Context, t request.Template, dial request.Dial) {
 //	Doubt    string
 //	// These two are as in the bounds of a [Report].
 //	NotProtected, ProtectionUnknown []string `json:",omitempty"`
+//	// Questions are those that discovery has raised.
+//	Questions []props.Question `json:",omitempty"`
 //
 //	// If one of these is set, the fields above are not. Calls is how often the test calls CheckHop, if that is more
 //	// than once. NotTested is the text of an [ErrNotTested].

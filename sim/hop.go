@@ -119,11 +119,11 @@ type Hop struct {
 	Formats []decode.Format
 
 	// Claims are what the program must guarantee. Default: [AtLeastOnce], and the same state for tables of a database
-	// that have no IDs. Whatever you claim, it must not get stuck:
-	// after faults stop, it must make progress at least every 5 minutes of virtual time.
+	// that have no IDs. [AtLeastOnce], [AtMostOnce], [ExactlyOnce] and [OncePerEvent] replace these, and other claims add to them.
+	// Whatever you claim, it must not get stuck: after faults stop, it must make progress at least every 5 minutes of virtual time.
 	Claims []Claim
-	// Rules say what is right, such as postgres.Rule("balances add up", query). With rules there is no default claim:
-	// only they, Claims and a stuck program can fail the test.
+	// Rules say what is right, such as postgres.Rule("balances add up", query). They add to Claims. Without
+	// Claims, they replace the default ones in each sink where the test finds that they notice a lost write.
 	Rules []Rule
 	// Strict has no effect: every test is strict. It ends as "not tested" if its verdict would rest on a guess.
 	Strict bool

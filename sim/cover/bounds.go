@@ -42,7 +42,7 @@ type Bounds struct {
 	Expiries []Expiry `json:"expiries_not_tried,omitempty"`
 	// MostCopies is zero if no single fault has caused a duplicate.
 	MostCopies Copies `json:"most_copies,omitzero"`
-	// NotProtected are the kinds of write whose loss no claim or rule would notice, named as the rows of a [Table].
+	// NotProtected are the kinds of write whose loss no claim or rule would notice, named as the rows of a [Table]. Each has a question.
 	// ProtectionUnknown are those for which that could not be found out.
 	NotProtected      []string `json:"not_protected,omitempty"`
 	ProtectionUnknown []string `json:"protection_unknown,omitempty"`
@@ -182,9 +182,6 @@ func (b Bounds) Lines() (text string) {
 	}
 	if len(b.NotTried)+len(b.Expiries) > 0 {
 		text += "\n  not tried: " + b.NotTriedText()
-	}
-	for _, write := range b.NotProtected {
-		text += "\n  not protected: no claim or rule would notice if " + write + " were lost"
 	}
 	if len(b.ProtectionUnknown) > 0 {
 		text += "\n  not known to be protected: " + strings.Join(b.ProtectionUnknown, ", ")

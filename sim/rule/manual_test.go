@@ -63,10 +63,10 @@ func TestExamples(t *testing.T) {
 				t.Fatal(report.Failure.Message(""))
 			}
 			end := report.Conclusion
-			if end.Status != sim.Held || len(end.Answers) != 1 || end.Answers[0].Claim != sim.Claim(name) || end.Answers[0].Verdict != "held" {
+			if end.Status != sim.Held || end.Answers[0].Claim != sim.Claim(name) || end.Answers[0].Verdict != "held" {
 				t.Fatalf("the correct program gives %+v", end)
 			}
-			if blind := name == "cache"; strings.Contains(end.Answers[0].More, "cannot see a loss") != blind || len(end.Warnings) > 0 != blind {
+			if blind := name == "cache"; strings.Contains(end.Answers[0].More, "cannot see a loss") != blind || len(end.Warnings) > 0 {
 				t.Errorf("only the rule for the cache holds without any write: %+v", end)
 			}
 		})

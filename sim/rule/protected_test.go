@@ -2,15 +2,20 @@ package rule_test
 
 import (
 	"context"
-	"net/http"
+	"fmt"
+	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/redis"
 	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // ships inserts a row for each order, reads it, and updates it.
@@ -37,15 +42,15 @@ func spreads(sinks ...sim.Sink) sim.Hop {
 	return h
 }
 
-// withFake replaces the web service by one that says what it holds.
-func withFake(h sim.Hop) sim.Hop {
-	h.Servers, h.Fakes = nil, map[string]func() sim.Fake{"api:80": func() sim.Fake {
-		charges := map[string]int{}
-		return sim.Fake{
-			Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { charges["all"]++ }),
-			Holds:   func() sim.Tables { return sim.Tables{"charges": charges} },
+// pings also sends a request that has no ID, and nothing that can be compared.
+func pings(sinks ...sim.Sink) sim.Hop {
+	h := shop(func(j *job) {
+		j.Send("labels", j.key, `{"id":%q}`, j.ID)
+		if rand.IntN(2) == 0 {
+			j.Request("POST", "/ping", fmt.Sprintf(`{"at":%d}`, time.Now().UnixNano()))
 		}
-	}}
+	})
+	h.Servers, h.Sinks = payments(false).Servers, append(sinks, sim.Sink{Name: "table *", Role: sim.Ignored})
 	return h
 }
 
@@ -65,32 +70,47 @@ func TestProtected(t *testing.T) {
 	anything := []sim.Rule{rule.Func("anything", func(context.Context, *rule.Run) ([]string, error) { return nil, nil })}
 	const id = "v->>'id' from "
 	for name, c := range map[string]struct {
-		hop                  sim.Hop
-		rules                []sim.Rule
-		unprotected, unknown string
+		hop   sim.Hop
+		rules []sim.Rule
+		// ruled are the sinks in which rules replace the default claims, or "all".
+		ruled, unprotected, unknown string
 	}{
-		"claim-of-rows":   {ships(), nil, "", ""},
-		"claim-of-values": {claiming(ships(), sim.SameState), nil, "", "INSERT parcels"}, // it does not count rows
-		"claim-of-all":    {spreads(), nil, "", ""},
-		"claim-of-none":   {claiming(spreads(), sim.AtMostOnce), nil, "INSERT balances, POST api:80/charges, Produce labels, SET order:*, put copies/*", ""},
-		"rule-of-rows":    {ships(), hasAll("parcel from parcels"), "UPDATE parcels", ""},
-		"rule-of-values":  {ships(), hasAll("parcel from parcels where state <> 'packed'"), "", ""},
-		"rule-of-table":   {spreads(), file("sums"), "POST api:80/charges, Produce labels, SET order:*, put copies/*", ""},
-		"rules-of-lists":  {spreads(), hasAll(id+"output", id+"objects", id+"requests", id+"redis"), "INSERT balances", ""},
-		"ignored":         {spreads(sim.Sink{Name: "labels", Role: sim.Results}, sim.Sink{Name: "*", Role: sim.Ignored}), anything, "Produce labels", ""},
-		"function":        {spreads(), anything, "INSERT balances, POST api:80/charges, Produce labels, put copies/*", "SET order:*"},
-		"fake":            {withFake(payments(false)), hasAll(id + "input where exists (table fakes)"), "", ""},
-		"fake-unread":     {withFake(payments(false)), anything, "POST api:80/charges", ""},
-		"inbox":           {sums(false), file("sums"), "", "INSERT inbox"},
-		"first-rows":      {stock(false), file("stock"), "", ""},
-		"outbox":          {outbox(false), file("outbox"), "", "INSERT inbox"},
+		"claim-of-rows":   {ships(), nil, "", "", ""},
+		"claim-of-values": {claiming(ships(), sim.SameState), nil, "", "", ""},
+		"claim-of-all":    {spreads(), nil, "", "", ""},
+		"claim-of-none":   {claiming(spreads(), sim.AtMostOnce), nil, "", "", ""},
+		"claim-and-rule":  {claiming(spreads(), sim.AtLeastOnce), file("sums"), "", "", ""},
+		"no-claim-fits":   {pings(), nil, "", "POST api:80/ping", ""},
+		"ignored":         {pings(sim.Sink{Name: "POST api:80/ping", Role: sim.Ignored}), nil, "", "", ""},
+		"rule-of-rows":    {ships(), hasAll("parcel from parcels"), "", "", ""},
+		"rule-of-values":  {ships(), hasAll("parcel from parcels where state <> 'packed'"), "all", "", ""},
+		"rule-of-table":   {spreads(), file("sums"), "table balances", "", ""},
+		"rule-of-any-row": {spreads(), hasAll(id + "input where exists (table output)"), "", "", ""},
+		"rules-of-lists": {
+			spreads(), hasAll(id+"output", id+"objects", id+"requests", id+"redis"), "POST api:80/charges, keys order:*, objects copies/*, topic labels", "", "",
+		},
+		"function":   {spreads(), anything, "", "", ""},
+		"inbox":      {sums(false), file("sums"), "table balances", "", ""},
+		"first-rows": {stock(false), file("stock"), "all", "", ""},
+		"blind":      {cache(false), file("cache"), "", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "claim-of-all", "rule-of-rows")
-			report := campaign(t, world(t, c.hop, c.rules...), 1)
-			b := report.Bounds
-			if report.Failure != nil || strings.Join(b.NotProtected, ", ") != c.unprotected || strings.Join(b.ProtectionUnknown, ", ") != c.unknown {
-				t.Errorf("want %q unprotected and %q unknown, got the failure %v and%s", c.unprotected, c.unknown, report.Failure, b.Lines())
+			effort.WholeOnly(t, "no-claim-fits", "rule-of-table")
+			c.hop.Strict = true
+			w := world(t, c.hop, c.rules...)
+			report := campaign(t, w, 1)
+			run, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1})
+			if err != nil {
+				t.Fatal(err)
+			}
+			d, _ := props.DeliveryIn(run.History)
+			ruled, b := strings.Join(d.Ruled, ", "), report.Bounds
+			if len(d.Claims) == 0 {
+				ruled = "all"
+			}
+			got, want := []string{ruled, strings.Join(b.NotProtected, ", "), strings.Join(b.ProtectionUnknown, ", ")}, []string{c.ruled, c.unprotected, c.unknown}
+			if report.Failure != nil || !slices.Equal(got, want) || len(report.Conclusion.Questions) != len(b.NotProtected) {
+				t.Errorf("got %q, want %q, with the failure %v and the questions %+v", got, want, report.Failure, report.Conclusion.Questions)
 			}
 		})
 	}

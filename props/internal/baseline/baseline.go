@@ -29,7 +29,7 @@ type Program struct {
 	Compacted, Windows, Filters, PerEvent bool
 	Rest                                  time.Duration
 	MayWait                               int
-	Claims, Rules                         []string
+	Claims, Rules, Ruled                  []string
 	Statements                            []Statement
 	Stages                                []map[string]StageRows
 	Pipeline                              *Pipeline

@@ -75,6 +75,9 @@ func (k *Sink) role() (string, Guess) {
 // Guessed reports whether the sink has a role only by a guess that must not excuse anything in silence.
 func (k *Sink) Guessed(role string) bool { return k.Role == role && k.Guess >= UnderFaults }
 
+// Ruled reports whether the user's rules say what the sink must hold.
+func (k *Sink) Ruled() bool { return slices.Contains(k.Run.Ruled, k.Name) }
+
 // HasDeadLetters reports whether the user or the name of the sink says so.
 func (k *Sink) HasDeadLetters() bool { return k.Role == DeadLetters && !k.Guessed(DeadLetters) }
 

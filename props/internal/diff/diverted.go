@@ -33,6 +33,9 @@ func AfterDetours(k *sink) []Value {
 	got, want := k.State(), baseline.State{}
 	maps.Copy(got, k.Filled())
 	for name, whole := range k.Run.Ref.States[k.Name] {
+		if isImplied(name, k.Run.Ref.States[k.Name]) {
+			continue
+		}
 		lacking := whole
 		if without := k.Run.Ref.Without; without != nil {
 			lacking = without.States[k.Name][name]
@@ -52,6 +55,13 @@ func AfterDetours(k *sink) []Value {
 		return nil
 	}
 	return Measures(k, want)
+}
+
+// isImplied reports whether a measure lists the values of a field that also has a sum or a last value. Only these have a range.
+func isImplied(name string, all baseline.State) bool {
+	_, field, _ := strings.Cut(name, " ")
+	listsValues := name == baseline.TimesOf+field || name == baseline.AnyOf+field
+	return listsValues && (all[baseline.LastOf+field] != nil || all[baseline.SumOf+field] != nil)
 }
 
 // nearest returns a value if it is one of two others or lies between them, and otherwise the one that it has passed.

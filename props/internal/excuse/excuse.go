@@ -128,6 +128,7 @@ func Records(run *baseline.Run) []*Verdict {
 
 // judge decides the differences in each sink, then what the record lacks in all, and then the rest.
 func (v *Verdict) judge(all []*diff.Diff) {
+	all = slices.DeleteFunc(all, v.leftToRules)
 	rest := list.Filter(all, func(d *diff.Diff) bool { return d.Kind > diff.Lacks })
 	v.decide(list.Without(all, rest)...)
 	v.decide(v.InTwoSinks(v.Short == nil)...)
@@ -144,6 +145,11 @@ func (v *Verdict) judge(all []*diff.Diff) {
 	v.Unknown = v.Unknown && v.Withheld == nil || v.Questions != nil
 	v.askAboutBranches()
 	v.askAboutOutdated()
+}
+
+// leftToRules reports whether only the user's rules judge a difference. They are not known to notice a duplicate, or half of a failed request.
+func (v *Verdict) leftToRules(d *diff.Diff) bool {
+	return d.Sink != nil && d.Sink.Ruled() && d.Kind != diff.Extra && !v.Failed()
 }
 
 // decide applies the rules to some differences. One that no rule settles breaks a property.

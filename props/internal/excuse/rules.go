@@ -42,6 +42,7 @@ var rules = []rule{
 	{whole, notDue},
 	{diff.Lacks, removedFromInput},
 	{diff.Lacks, waitsForRetry},
+	{diff.Lacks, onlyInRuled},
 	// Its loss is in doubt.
 	{whole, unread},
 	{whole, staging},
@@ -163,6 +164,9 @@ func waitsForRetry(v *Verdict, _ *diff.Diff) bool {
 	v.Waits = v.waiting[v.ID]
 	return v.Waits != "" && !v.Run.Rested()
 }
+
+// onlyInRuled: it lacks no row in any other sink, so its result belongs where the user's rules would miss it.
+func onlyInRuled(v *Verdict, _ *diff.Diff) bool { return len(v.Run.Ruled) > 0 && v.Short == nil }
 
 // searched returns the sinks in which a row would end the lack.
 func (v *Verdict) searched(d *diff.Diff) []*sink {

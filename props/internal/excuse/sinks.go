@@ -51,7 +51,7 @@ func stateKind(k *sink) string {
 
 // WrongValues returns those of a sink that break [Totals] or [Values], in a run that [Compares].
 func WrongValues(k *sink, kind string) []diff.Value {
-	if stateKind(k) != kind || k.Role != baseline.Results || k.MayBeLog {
+	if stateKind(k) != kind || k.Role != baseline.Results || k.MayBeLog || k.Ruled() {
 		return nil
 	}
 	return diff.Values(k)
@@ -83,7 +83,7 @@ func Questions(run *baseline.Run, records []*Verdict) (all []*Question) {
 	// The program may have sent an ID on and died before it stored it. So the row may be a duplicate, or part of a request that failed.
 	for _, link := range run.Ref.Links {
 		k, rows := run.Sink(link.Sink), diff.Orphans(run, link)
-		if rows != nil && finished(run) && k.Role == baseline.Results && !slices.Contains(k.Stated.Varying, link.Field) {
+		if rows != nil && finished(run) && k.Role == baseline.Results && !k.Ruled() && !slices.Contains(k.Stated.Varying, link.Field) {
 			all = append(all, &Question{Reason: Orphan, Sink: k, Row: rows[0], About: []string{Duplicate, Partial}})
 		}
 	}
@@ -101,7 +101,7 @@ func aboutValues(run *baseline.Run) (all []*Question) {
 		return afterDetours(run)
 	}
 	for _, k := range run.Sinks {
-		if !k.LeadsOn() {
+		if isCompared(k) {
 			all = append(all, valuesIn(k)...)
 		}
 	}
@@ -114,9 +114,12 @@ func aboutValues(run *baseline.Run) (all []*Question) {
 	return all
 }
 
+// isCompared reports whether the values in a sink are final, and no rule says what they must be.
+func isCompared(k *sink) bool { return !k.LeadsOn() && !k.Ruled() }
+
 // afterDetours asks about the values that the dead letters and fallbacks of a run are not known to explain.
 func afterDetours(run *baseline.Run) (all []*Question) {
-	for _, k := range list.Filter(run.Sinks, func(k *sink) bool { return !k.LeadsOn() }) {
+	for _, k := range list.Filter(run.Sinks, isCompared) {
 		switch found := diff.AfterDetours(k); {
 		case found == nil:
 		case Compares(run):

@@ -128,7 +128,7 @@ func lateEvents(run *baseline.Run, such func(*baseline.Comparison) bool) []Findi
 	inTurn := func(all []baseline.Change) string {
 		return strings.Join(list.Map(all, func(c baseline.Change) string { return cmp.Or(c.Value, "empty") }), ", then ")
 	}
-	return list.Map(diff.LateEvents(run, such), func(d *diff.Diff) Finding {
+	return list.Map(list.Filter(diff.LateEvents(run, such), func(d *diff.Diff) bool { return !d.Sink.Ruled() }), func(d *diff.Diff) Finding {
 		c, late, later := d.Change, d.Record.Event(d.Change.Late.Event), d.Record.Event(d.Change.Overtaker.Event)
 		return finding([]int64{late.Seq, later.Seq, c.Late.Seq}, "%s %s has an effect after the later %s: in %s, %s is %s; if events come one by one, it is %s",
 			late, whichEvent(d.Record, late), later, d.Sink, c.Field, inTurn(c.Got), inTurn(c.Want))

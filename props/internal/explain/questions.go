@@ -213,7 +213,7 @@ func askBranch(run *baseline.Run, d baseline.Decision) (asks string, yes, no []C
 	if d.Query != "" {
 		yes = []Correction{{Rule: d.Rule, Query: d.Query}}
 	}
-	if claims := claimsWithout(run, SameState+" "); claims != nil && yes != nil { // with a rule, there is no default claim
+	if claims := claimsWithout(run, SameState+" "); claims != nil && yes != nil { // so that the rule replaces no check
 		yes = append(yes, Correction{Claims: claims})
 	}
 	return asks + "?", yes, nil

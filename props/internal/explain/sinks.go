@@ -77,7 +77,7 @@ func Inferred(k *sink) (words, varying []string) {
 	switch {
 	case k.Guess != 0:
 		return []string{guesses[k.Guess]}, k.LeftOut
-	case len(k.Run.Rules) > 0 && len(k.Run.Claims) == 0: // only rules judge it, and they see all fields
+	case k.Ruled(), len(k.Run.Rules) > 0 && len(k.Run.Claims) == 0: // only rules judge it, and they see all fields
 		return nil, nil
 	case k.Role != baseline.Results || k.Run.Plain:
 		return nil, k.LeftOut

@@ -164,8 +164,8 @@ func (t *Tally) ruleAnswers() (all []Answer) {
 		switch {
 		case t.Seen.Ruled == 0:
 			a.Verdict, a.More = AnswerUnknown, ": no run has come to rest"
-		case len(t.Behaviour.Blind) == len(t.Behaviour.Rules) && len(t.Holdings()) == 0:
-			a.Verdict, a.More = AnswerUnknown, ": the program has written nothing that the test sees, and the rule holds anyway"
+		case len(t.Behaviour.Blind) == len(t.Behaviour.Rules) && !t.Behaviour.UsesBaseline():
+			a.Verdict, a.More = AnswerUnknown, ": it "+cannotSeeLoss+", and no other check can. Compare with the input in a rule"
 		case slices.Contains(t.Behaviour.Blind, name):
 			a.More = "; it " + cannotSeeLoss
 		}

@@ -32,8 +32,12 @@ type Behaviour struct {
 	HasOrder bool
 	// Doubt is [Behaviour.LostAtOnePace] as another process has found it, if Baseline is nil.
 	Doubt string
+	// StatesOnlyRules says that the user has stated rules and no claim. Claims then has the default ones, unless the rules replace them.
+	StatesOnlyRules bool
 	// Protection has the kinds of write that no claim and no rule protects.
 	Protection protect.Findings
+	// FirstQuestions are those that discovery has raised. They are open whatever is claimed.
+	FirstQuestions []props.Question
 
 	// FirstInput has the records of the first baseline run.
 	FirstInput []engine.Input
@@ -73,7 +77,7 @@ func (b Behaviour) ClaimsAny(some ...Claim) bool {
 	return slices.ContainsFunc(some, func(c Claim) bool { return slices.Contains(b.Claims, string(c)) })
 }
 
-// UsesBaseline reports whether anything is judged by runs without faults. With rules and no claim, nothing is.
+// UsesBaseline reports whether anything is judged by runs without faults. Nothing is if rules replace the default claims.
 func (b Behaviour) UsesBaseline() bool { return len(b.Rules) == 0 || len(b.Claims) > 0 }
 
 // WithBaseline returns b with what some baseline runs show. The first one has the usual pace.

@@ -36,6 +36,12 @@ func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InO
 // All returns each claim that a user can state.
 func All() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing, NoPoisonPill) }
 
+// IsAboutDelivery reports whether a claim says how often a record has its effect. Such a claim replaces the default ones, and any other
+// adds to them.
+func IsAboutDelivery(c Claim) bool {
+	return c == AtLeastOnce || c == AtMostOnce || c == ExactlyOnce || c == OncePerEvent
+}
+
 // SameTotals is [SameState] for sinks without IDs. It is claimed by default if one of them is a table: that each ID is
 // in an inbox says nothing about a balance.
 const SameTotals Claim = "same state without IDs"

@@ -11,9 +11,10 @@
 //	a new claim                               claim.go, its property in guarantees.go, its answer in answers.go,
 //	                                          and kindsOf in questions.go
 //	which sinks a claim covers                sinks.go
+//	what a rule replaces                      protection.go
 //	a reason why a claim was not judged       unjudged.go
 //	the review of a run, which is kept        review.go
-//	which questions leave a claim unknown     questions.go
+//	which questions leave a claim unknown     questions.go, and replicas.go for replicas without a group
 //	the text of a question, or of advice      advice.go
 //	a warning or a note beside the verdict    notes.go, and commits.go for wrong commits
 //	a record that a server always refuses     poison.go

@@ -43,14 +43,6 @@ func (b Behaviour) idleRequests() (all []message.Words) {
 	return all
 }
 
-// ruleWarnings warns if nothing in a test can see a loss: no claim does, and each rule also holds if the program writes nothing.
-func (b Behaviour) ruleWarnings() []string {
-	if len(b.Rules) == 0 || len(b.Blind) < len(b.Rules) || b.ClaimsAny(AtLeastOnce, ExactlyOnce) {
-		return nil
-	}
-	return []string{"each rule " + cannotSeeLoss + ". Compare with the input in a rule, or claim at least once"}
-}
-
 // hopWarnings names the programs of a pipeline about which the verdict says nothing.
 func (b Behaviour) hopWarnings() (all []string) {
 	for _, hop := range b.programs() {
@@ -73,7 +65,7 @@ func LaterWarning(later *input.Later) string {
 
 // NotCovered says about which parts of the program the answers say nothing.
 func (t *Tally) NotCovered() []string {
-	return slices.Concat(t.Behaviour.ruleWarnings(), t.Behaviour.hopWarnings())
+	return t.Behaviour.hopWarnings()
 }
 
 // Remarks are about commits that are odd, but have broken no guarantee.

@@ -63,7 +63,7 @@ func QuestionsIn(h *model.History) []props.Question {
 
 // Questions returns the questions of all runs so far that are about a claim of the hop.
 func (t *Tally) Questions() []props.Question {
-	return t.Behaviour.KeepIfClaimed(t.Seen.Questions)
+	return props.WithQuestions(t.Behaviour.KeepIfClaimed(t.Seen.Questions), t.Behaviour.FirstQuestions...)
 }
 
 // WhyBlocked says why nothing can be tested before a question is answered, or returns "".

@@ -126,6 +126,8 @@ func (b Behaviour) uncovered(c Claim) string {
 			continue
 		}
 		switch {
+		case slices.Contains(b.Ruled, h.Name) && c != InOrder && c != AtMostOnce:
+			names = append(names, "what the rules check in "+h.Name)
 		case !b.covers(c, h):
 			names = append(names, inSentence(h))
 		case h.Unsure != "" && (c == AtLeastOnce || c == ExactlyOnce):

@@ -63,7 +63,7 @@ func otherSinks(all, known []props.Holding) []props.Holding {
 // NewTally returns a tally that has only the doubts and the questions of the baseline.
 func (b Behaviour) NewTally() *Tally {
 	t := &Tally{Behaviour: b, Baseline: b.Baseline, broken: make(map[string]string), unconfirmed: make(map[string]bool)}
-	t.Seen.Add(Observations{Doubt: b.LostAtOnePace(), Questions: b.droppedWithoutFaults()})
+	t.Seen.Add(Observations{Doubt: b.LostAtOnePace(), Questions: slices.Concat(b.FirstQuestions, b.droppedWithoutFaults())})
 	return t
 }
 

@@ -84,16 +84,20 @@ func (h Hop) beforeAnyRun(name string) (Found, error) {
 		Claims: claims.Names(h.Claims), Rules: ruleNames(h.Rules), Sinks: h.Sinks, Filters: h.Filters,
 		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), MayWait: h.timing.MayWait(),
 	}
-	return Found{Hop: h, World: h.world(name), Behaviour: claims.Behaviour{Delivery: stated, Timing: h.timing}}, nil
+	b := claims.Behaviour{Delivery: stated, Timing: h.timing, StatesOnlyRules: h.onlyRules}
+	return Found{Hop: h, World: h.world(name), Behaviour: b}, nil
 }
 
 // withProperties gives the world all that its runs are judged by.
 func withProperties(f Found) Found {
 	w := &f.World
 	b := &f.Behaviour
-	// By default, a table without IDs must end as in the baseline too: see [claims.SameTotals].
-	if f.Hop.unclaimed && b.HasSink(claims.HasIDs) && b.HasSink(claims.IsTableWithoutIDs) {
-		b.Claims = append(b.Claims, string(claims.SameTotals))
+	if f.Hop.unclaimed && b.UsesBaseline() {
+		b.FirstQuestions = b.QuestionsOfReplicas(slices.DeleteFunc(slices.Clone(f.Hop.Claims), claims.IsAboutDelivery))
+		// By default, a table without IDs must end as in the baseline too: see [claims.SameTotals].
+		if b.HasSink(claims.HasIDs) && b.HasSink(claims.IsTableWithoutIDs) {
+			b.Claims = append(b.Claims, string(claims.SameTotals))
+		}
 	}
 	w.Properties, w.Measured = b.Properties()
 	w.Hop.TimePerRecord = b.InputProfile.TimePerRecord

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"time"
 
 	"pgregory.net/rapid"
@@ -27,7 +28,8 @@ type Hop struct {
 
 	source      *input.Source // has the samples
 	anyReplicas bool          // the user has not stated Replicas, so discovery may change it
-	unclaimed   bool          // the user has not stated Claims, so discovery may add some
+	unclaimed   bool          // the user has claimed nothing about losses and duplicates, so discovery may add claims
+	onlyRules   bool          // the user has stated rules, and no claim at all
 	requested   []string      // the faults that With had: see withImplied
 	retries     bool          // With had Retries
 	flood       int           // the number of records in a flood, or 0 if the hop has none
@@ -97,8 +99,9 @@ func (h Hop) withDefaults() Hop {
 		h.Replicas = 2
 		h.anyReplicas = true
 	}
-	if len(h.Claims) == 0 && (len(h.Rules) == 0 || h.claimsForPrograms()) {
-		h.Claims = []claims.Claim{claims.AtLeastOnce}
+	if !slices.ContainsFunc(h.Claims, claims.IsAboutDelivery) {
+		h.onlyRules = len(h.Rules) > 0 && len(h.Claims) == 0 && !h.claimsForPrograms()
+		h.Claims = append([]claims.Claim{claims.AtLeastOnce}, h.Claims...)
 		h.unclaimed = true
 	}
 	if !h.makesRecords() && len(h.Input) == 0 {

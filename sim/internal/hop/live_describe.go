@@ -110,7 +110,7 @@ func (h Hop) description(t *testing.T, options func() (staging.Description, erro
 		Timing: h.timing, Health: h.Health,
 		Delivery: b.Delivery, Ordered: b.HasOrder, Schedule: w.BaselineSchedule(1), IDs: w.Rows.Count,
 		Holdings: b.Holdings, Doubt: b.LostAtOnePace(), Services: make(map[string]json.RawMessage),
-		NotProtected: b.Protection.Unprotected, ProtectionUnknown: b.Protection.Unknown,
+		NotProtected: b.Protection.Unprotected, ProtectionUnknown: b.Protection.Unknown, Questions: b.FirstQuestions,
 	}
 	for _, s := range h.Services {
 		if about.Services[s.Protocol()], err = json.Marshal(s); err != nil {

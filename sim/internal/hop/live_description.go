@@ -50,6 +50,8 @@ type HopDescription struct {
 	Doubt    string
 	// These two are as in the bounds of a campaign.Report.
 	NotProtected, ProtectionUnknown []string `json:",omitempty"`
+	// Questions are those that discovery has raised.
+	Questions []props.Question `json:",omitempty"`
 
 	// If one of these is set, the fields above are not. Calls is how often the test calls CheckHop, if that is more
 	// than once. NotTested is the text of an [verdict.ErrNotTested].
@@ -80,10 +82,11 @@ func (d HopDescription) World() scenario.World {
 	}
 	behaviour := claims.Behaviour{Delivery: d.Delivery, Holdings: d.Holdings, HasOrder: d.Ordered, Doubt: d.Doubt, Timing: d.Timing}
 	behaviour.Protection = protect.Findings{Unprotected: d.NotProtected, Unknown: d.ProtectionUnknown}
+	behaviour.FirstQuestions = d.Questions
 	if d.Holdings == nil { // the test was built with an earlier release
 		behaviour.Holdings = d.Delivery.Account(new(model.History)).Sinks
 	}
-	if len(behaviour.Claims) == 0 {
+	if len(behaviour.Claims) == 0 && len(behaviour.Rules) == 0 {
 		behaviour.Claims = claims.Names(d.Claims)
 	}
 	w.Properties, w.Measured = behaviour.Properties()

@@ -110,7 +110,7 @@ func (h Hop) claimsOfRequests(b claims.Behaviour) ([]string, error) {
 	case !canBeJudged && b.ClaimsAny(claims.AllOrNothing):
 		return b.Claims, fmt.Errorf("%w: %q is claimed, but requests have results in only one topic or table\nwithout faults:%s",
 			verdict.ErrNotTested, claims.AllOrNothing, props.HoldingLines(b.Holdings))
-	case canBeJudged && writesBoth && (h.unclaimed || b.ClaimsAny(claims.ExactlyOnce)):
+	case canBeJudged && writesBoth && (h.unclaimed && b.UsesBaseline() || b.ClaimsAny(claims.ExactlyOnce)):
 		return collection.Including(b.Claims, string(claims.AllOrNothing)), nil
 	}
 	return b.Claims, nil

@@ -41,7 +41,7 @@ func ruleNames(rules []rule.Rule) (names []string) {
 }
 
 // findUnprotected finds the blind rules, and the writes whose loss no rule and no claim would notice.
-func findUnprotected(t *testing.T, f Found) (_ Found, err error) {
+func findUnprotected(t *testing.T, f Found) (Found, error) {
 	b := &f.Behaviour
 	w := f.World.WithDefaults()
 	test := protect.Test{
@@ -61,13 +61,15 @@ func findUnprotected(t *testing.T, f Found) (_ Found, err error) {
 		})
 		return err
 	}
-	if b.Blind, err = test.Blind(context.Background()); err == nil {
-		b.Protection = test.Find(context.Background())
+	found, err := test.Find(context.Background())
+	if err != nil {
+		return f, err
 	}
-	// The judge has its own copy of the behaviour. f.World points to the same judge.
-	w.Hop.Judge.Blind = b.Blind
-	w.Hop.Judge.Protection = b.Protection
-	return f, err
+	b.Protect(found)
+	b.CacheReviews()
+	w.Hop.Judge.Protect(found) // it has its own copy of the behaviour. f.World points to the same judge
+	f.World.Properties, f.World.Measured = b.Properties()
+	return f, nil
 }
 
 // withoutProgram returns a world that gives its input to a program that does nothing.

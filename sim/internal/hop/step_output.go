@@ -2,6 +2,7 @@ package hop
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -22,6 +23,9 @@ func findOutput(runs *discoveryRuns, f Found) (_ Found, err error) {
 		return f, err
 	}
 	b := &f.Behaviour
+	if b.StatesOnlyRules && cmp.Or(checkRequestsHaveRecords(*b), checkTestable(*b)) != nil {
+		b.Claims = nil // the default claims cannot be judged, so the rules must notice each loss
+	}
 	err = cmp.Or(checkSinksWork(*b), checkRequestsHaveRecords(*b), checkStatedKeys(*b), checkStatedLinks(*b), checkTestable(*b))
 	b.Reference = b.Reference.General() // keep only what holds for any input, because each schedule has its own
 	if err != nil {
@@ -33,7 +37,9 @@ func findOutput(runs *discoveryRuns, f Found) (_ Found, err error) {
 	if b.Pipeline, err = connectPrograms(f.Hop.Pipeline, *b, runs.last); err != nil {
 		return f, err
 	}
-	if b.Stages, err = findStages(runs, f); err != nil {
+	if b.Stages, err = findStages(runs, f); b.StatesOnlyRules && errors.Is(err, verdict.ErrNotTested) {
+		b.Claims = nil
+	} else if err != nil {
 		return f, err
 	}
 	b.Claims, err = f.Hop.claimsOfRequests(*b)

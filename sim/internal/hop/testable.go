@@ -160,7 +160,7 @@ func checkStatedLinks(b claims.Behaviour) error {
 // checkRequestsHaveRecords returns an error if HTTP requests lead to no Kafka records, unless the user has stated where the
 // results are. Their rows in tables alone would pass, whatever the producer loses.
 func checkRequestsHaveRecords(b claims.Behaviour) error {
-	stated := b.HasSink(claims.HasIDs) && slices.ContainsFunc(b.Sinks, func(s props.Sink) bool { return s.Role == props.Results })
+	stated := b.HasSink(claims.HasIDs) && slices.ContainsFunc(b.Sinks, func(s props.Sink) bool { return s.Role == props.Results || s.Rows > 0 })
 	if b.Request == "" || b.HasSink(claims.IsTopicWithIDs) || stated || !b.UsesBaseline() {
 		return nil
 	}

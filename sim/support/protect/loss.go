@@ -18,7 +18,10 @@ type loss struct {
 	others map[model.Position]bool // the records in its topics that stay
 	// versions are those that it has written to a database, and those that need them. Rows that are gone at the end have none.
 	versions []*model.Event
+	// lastVersions are the last one that it has written, and those that need it.
+	lastVersions []*model.Event
 
+	onlyLast    bool // see lastWrite
 	exact       bool // what is left is known
 	updates     bool // it adds no rows to its database
 	ofFirstRows bool // it updates rows from before the run. A history lacks their first values, so it loses these rows
@@ -43,6 +46,13 @@ func (t *Test) losses(h *model.History) (all []*loss) {
 		}
 		return !results
 	})
+}
+
+// lastWrite returns the loss of only one write of this kind. That is only for rules.
+func (l *loss) lastWrite() *loss {
+	one := *l
+	one.onlyLast, one.versions = true, l.lastVersions
+	return &one
 }
 
 func topicPlace(name string) string { return "topic " + name }
@@ -124,6 +134,7 @@ func (l *loss) takeVersions(h *model.History, database string) {
 	type row struct {
 		exists, inserted bool
 		lost             []*model.Event
+		lastOwn          int // index in lost
 	}
 	writerOf, rows, wrote := model.Writers(h), make(map[[2]string]*row), false
 	l.updates = true
@@ -140,7 +151,7 @@ func (l *loss) takeVersions(h *model.History, database string) {
 		switch {
 		case by != nil && l.events[by.Seq]:
 			old := r.exists || update && database == model.SQL // in MongoDB, it may be an upsert
-			r.inserted, r.lost = r.inserted || !old, append(r.lost, e)
+			r.inserted, r.lastOwn, r.lost = r.inserted || !old, len(r.lost), append(r.lost, e)
 			l.updates, l.ofFirstRows = l.updates && old, l.ofFirstRows || old && !r.exists
 			l.events[e.Seq], l.places[e.Sink], wrote = true, true, true
 		case r.lost == nil:
@@ -153,6 +164,9 @@ func (l *loss) takeVersions(h *model.History, database string) {
 	}
 	for _, r := range rows {
 		l.versions = append(l.versions, r.lost...)
+		if last := r.lost[r.lastOwn:]; len(last) > 0 && (l.lastVersions == nil || last[0].Seq > l.lastVersions[0].Seq) {
+			l.lastVersions = last
+		}
 	}
 	l.exact = l.exact && wrote
 }

@@ -3,7 +3,7 @@
 //
 // This package is not for users of Hopcheck.
 //
-// protect.go decides. loss.go takes a kind of write out of a history, and rules.go out of what rules see. reads.go finds
+// protect.go decides, and sinks.go names the sinks. loss.go takes a kind of write out of a history, and rules.go out of what rules see. reads.go finds
 // the writes whose loss could change what the program does next, which no finished run can show.
 package protect
 
@@ -17,7 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 )
 
-// Test is a program, and all that judges it. Call [Test.Blind] and then [Test.Find]. It is not safe for concurrent use.
+// Test is a program, and all that judges it. It is not safe for concurrent use.
 type Test struct {
 	// Runs are those without faults that Delivery and Holdings come from.
 	Runs     []*model.History
@@ -43,15 +43,21 @@ type End struct {
 	Undo func(ctx context.Context, url string, marks []string) (redo func() error, err error)
 }
 
-// Findings are kinds of write. Nothing would notice the loss of the Unprotected ones. For the Unknown ones, that could not be
-// found out.
-type Findings struct{ Unprotected, Unknown []string }
+// Findings say what the claims and the rules would notice.
+type Findings struct {
+	// Unprotected are the kinds of write whose loss nothing would notice. Each has one of Questions. For the Unknown ones, that could not be
+	// found out.
+	Unprotected, Unknown []string
+	Questions            []props.Question
+	// Blind are the rules that also hold if the program writes nothing.
+	Blind []string
+	// Ruled are the sinks in which the rules notice the loss of a single write, of each kind. RulesSuffice says that they do in all sinks.
+	Ruled        []string
+	RulesSuffice bool
+}
 
-// Blind returns the rules that also hold if the program writes nothing.
-func (t *Test) Blind(ctx context.Context) (names []string, err error) {
-	if len(t.Rules) == 0 {
-		return nil, nil
-	}
+// blind returns [Findings].Blind.
+func (t *Test) blind(ctx context.Context) (names []string, err error) {
 	err = t.Play(false, func(end End) {
 		for i := range end.Seen.Input { // as if a program had answered each request with 2xx
 			end.Seen.Input[i].Accepted = true
@@ -70,46 +76,57 @@ const (
 	noticed
 )
 
-// Find returns the kinds of write that are not shown to be protected. If the claims leave any and there are rules, it
-// makes one run.
-func (t *Test) Find(ctx context.Context) (writes Findings) {
+// Find asks the rules and the claims about each kind of write. If there are rules, it makes two runs.
+func (t *Test) Find(ctx context.Context) (found Findings, err error) {
+	losses := t.losses(t.Runs[0])
+	var byRules map[string]finding
+	if len(t.Rules) > 0 {
+		if found.Blind, err = t.blind(ctx); err != nil {
+			return found, err
+		}
+		_ = t.Play(true, func(end End) { byRules = t.askRules(ctx, end, found.Blind) }) // after an error, all are unknown
+	}
+	open := slices.DeleteFunc(slices.Clone(losses), func(l *loss) bool { return byRules[l.row] == noticed })
+	found.Ruled = without(t.sinksOf(losses...), func(name string) bool { return slices.Contains(t.sinksOf(open...), name) })
+	found.RulesSuffice = len(losses) > 0 && len(open) == 0
+	byClaims := t.askClaims(open)
+	for _, l := range open {
+		result := byClaims[l.row]
+		if len(t.Rules) > 0 {
+			result = max(result, byRules[l.row])
+		}
+		switch {
+		case result == unnoticed && !t.isWaived(l):
+			found.Unprotected, found.Questions = append(found.Unprotected, l.row), append(found.Questions, t.questionAbout(l))
+		case result == unknown:
+			found.Unknown = append(found.Unknown, l.row)
+		}
+	}
+	return found, nil
+}
+
+// askClaims judges the first run without each of some kinds of write.
+func (t *Test) askClaims(losses []*loss) map[string]finding {
 	h, d := t.Runs[0], t.Delivery
 	if h.RealTime() || d.NeedsInput() { // as the runs of the campaign are judged
 		d.Reference = d.Learn(t.Runs...)
 	}
 	note := d.Note(h)
 	whole := new(loss).from(h, note)
-	holds, asked := len(props.Judge(whole, t.Claimed)) == 0, t.Questions(whole)
-	var open []string
-	found := make(map[string]finding)
-	for _, l := range t.losses(h) {
-		if holds && l.exact {
-			found[l.row] = t.askClaims(l, l.from(h, note), asked)
-		}
-		if found[l.row] != noticed {
-			open = append(open, l.row)
+	if len(props.Judge(whole, t.Claimed)) > 0 {
+		return nil
+	}
+	asked, found := t.Questions(whole), make(map[string]finding)
+	for _, l := range losses {
+		if l.exact {
+			found[l.row] = t.judge(l, l.from(h, note), asked)
 		}
 	}
-	if holds && len(open) > 0 && len(t.Rules) > 0 {
-		var byRules map[string]finding
-		_ = t.Play(true, func(end End) { byRules = t.askRules(ctx, end, open) }) // after an error, all are unknown
-		for _, row := range open {
-			found[row] = max(found[row], byRules[row])
-		}
-	}
-	for _, row := range open {
-		switch found[row] {
-		case unnoticed:
-			writes.Unprotected = append(writes.Unprotected, row)
-		case unknown:
-			writes.Unknown = append(writes.Unknown, row)
-		}
-	}
-	return writes
+	return found
 }
 
-// askClaims judges the history after a loss. asked are the questions without it.
-func (t *Test) askClaims(l *loss, h *model.History, asked []props.Question) finding {
+// judge judges the history after a loss. asked are the questions without it.
+func (t *Test) judge(l *loss, h *model.History, asked []props.Question) finding {
 	if len(props.Judge(h, t.Claimed)) > 0 {
 		return noticed
 	}
@@ -120,14 +137,4 @@ func (t *Test) askClaims(l *loss, h *model.History, asked []props.Question) find
 		return unknown
 	}
 	return unnoticed
-}
-
-// hasResults reports whether a place is in a sink that the verdict does not call ignored or temporary.
-func (t *Test) hasResults(place string) bool {
-	sinks := slices.Clone(t.Delivery.Sinks)
-	for _, h := range slices.Backward(t.Holdings) { // a path comes before its folder
-		sinks = append(sinks, props.Sink{Name: h.Name, Role: h.Role})
-	}
-	i := slices.IndexFunc(sinks, func(s props.Sink) bool { return (s.Role != "" || s.Rows > 0) && s.Names(place) })
-	return i < 0 || sinks[i].Role != props.Ignored && sinks[i].Role != props.Temporary
 }

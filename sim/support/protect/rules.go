@@ -10,53 +10,83 @@ import (
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 )
 
-// askRules checks the rules without each of some kinds of write.
-func (t *Test) askRules(ctx context.Context, end End, rows []string) map[string]finding {
-	hold := func(seen *rule.Run) bool { return len(collect.Blind(ctx, t.Rules, seen)) == len(t.Rules) }
-	if !hold(end.Seen) {
+// askRules checks the rules without each kind of write. They must also miss a single one: "some invoice exists" protects nothing. A blind
+// rule does not count for that. It may only compare two sinks, which a lost record leaves both as they were.
+func (t *Test) askRules(ctx context.Context, end End, blind []string) map[string]finding {
+	if !hold(ctx, t.Rules, end.Seen) {
 		return nil
 	}
+	seeing := without(t.Rules, func(r rule.Rule) bool { return slices.Contains(blind, r.Name) })
 	found := make(map[string]finding)
 	for _, l := range t.losses(end.History) {
-		if !l.exact || !slices.Contains(rows, l.row) {
+		if !l.exact {
 			continue
 		}
-		seen, redo := *end.Seen, func() error { return nil }
-		whole := t.takeFromLists(l, end.History, &seen)
-		if seen.DatabaseURL != "" && end.Undo != nil && model.DatabaseOf(l.first.Op) == model.SQL && l.first.Lake == nil {
-			var marks []string
-			for _, e := range l.versions {
-				marks = append(marks, e.LSN)
-			}
-			if back, err := end.Undo(ctx, seen.DatabaseURL, marks); err == nil {
-				whole, redo = true, back
-			}
+		result, err := t.askRulesWithout(ctx, end, t.Rules, l)
+		if result == noticed && err == nil {
+			result, err = t.askRulesWithout(ctx, end, seeing, l.lastWrite())
+			result = max(result, unknown)
 		}
-		if !hold(&seen) {
-			found[l.row] = noticed
-		} else if whole {
-			found[l.row] = unnoticed
-		}
-		if redo() != nil {
+		if found[l.row] = result; err != nil {
 			break
 		}
 	}
 	return found
 }
 
+func hold(ctx context.Context, rules []rule.Rule, seen *rule.Run) bool {
+	return len(collect.Blind(ctx, rules, seen)) == len(rules)
+}
+
+// askRulesWithout checks the rules after one loss. An error says that the database still lacks its rows.
+func (t *Test) askRulesWithout(ctx context.Context, end End, rules []rule.Rule, l *loss) (result finding, err error) {
+	seen := *end.Seen
+	whole := t.takeFromLists(l, end.History, &seen)
+	if seen.DatabaseURL != "" && end.Undo != nil && model.DatabaseOf(l.first.Op) == model.SQL && l.first.Lake == nil {
+		var marks []string
+		for _, e := range l.versions {
+			marks = append(marks, e.LSN)
+		}
+		if redo, failure := end.Undo(ctx, seen.DatabaseURL, marks); failure == nil {
+			whole = true
+			defer func() { err = redo() }()
+		}
+	}
+	switch {
+	case !hold(ctx, rules, &seen):
+		return noticed, nil
+	case whole:
+		return unnoticed, nil
+	}
+	return unknown, nil
+}
+
+// after returns a list without its lost elements, or without only the last of them.
+func after[T any](l *loss, all []T, lost func(T) bool) []T {
+	if !l.onlyLast {
+		return without(all, lost)
+	}
+	for i, element := range slices.Backward(all) {
+		if lost(element) {
+			return slices.Delete(slices.Clone(all), i, i+1)
+		}
+	}
+	return all
+}
+
 // takeFromLists takes a loss out of the lists of a run. It returns false if a rule may still see some of it.
 func (t *Test) takeFromLists(l *loss, h *model.History, seen *rule.Run) bool {
 	before := *seen
 	if table := l.first.Lake; table != nil {
-		seen.Objects = without(seen.Objects, func(e rule.Entry) bool { return e.Key == model.LakeFolder(table.Table) })
+		seen.Objects = after(l, seen.Objects, func(e rule.Entry) bool { return e.Key == model.LakeFolder(table.Table) })
 		return len(seen.Objects) < len(before.Objects)
 	}
-	seen.Output = without(seen.Output, func(r rule.Record) bool { return l.hasRecord(r.Topic, r.Partition, r.Offset) })
-	seen.Objects = without(seen.Objects, func(e rule.Entry) bool { return l.places[objectPlace(e.Key)] })
-	seen.Requests = without(seen.Requests, func(r rule.Request) bool { return l.places[r.Method+" "+r.Host+r.Path] })
+	seen.Output = after(l, seen.Output, func(r rule.Record) bool { return l.hasRecord(r.Topic, r.Partition, r.Offset) })
+	seen.Objects = after(l, seen.Objects, func(e rule.Entry) bool { return l.places[objectPlace(e.Key)] })
+	seen.Requests = after(l, seen.Requests, func(r rule.Request) bool { return l.places[r.Method+" "+r.Host+r.Path] })
 	for _, e := range h.Events() {
 		if e.Op == model.Table && l.events[e.Seq] {
-			seen.Fakes = without(seen.Fakes, func(row rule.Entry) bool { return model.TableIn(model.SQL, row.Name) == e.Sink })
+			seen.Fakes = after(l, seen.Fakes, func(row rule.Entry) bool { return model.TableIn(model.SQL, row.Name) == e.Sink })
 		}
 	}
 	if model.DatabaseOf(l.first.Op) == "" {
@@ -79,7 +109,7 @@ func (t *Test) takeTables(l *loss, h *model.History, seen *rule.Run) bool {
 	}
 	if database == model.Redis {
 		keys := len(seen.Redis)
-		seen.Redis = without(seen.Redis, func(key rule.Entry) bool {
+		seen.Redis = after(l, seen.Redis, func(key rule.Entry) bool {
 			return !shared && slices.ContainsFunc(l.versions, func(e *model.Event) bool {
 				return strings.HasPrefix(e.Place+" ", key.Key+" ") || strings.HasPrefix(e.Place, key.Key+"[")
 			})
@@ -96,7 +126,9 @@ func (t *Test) takeTables(l *loss, h *model.History, seen *rule.Run) bool {
 			return false
 		}
 		found, seen.Stored[i].Rows = true, []any{}
-		if at := slices.IndexFunc(t.untouched, func(first rule.Table) bool { return first.Name == table.Name }); at >= 0 {
+		if l.onlyLast {
+			seen.Stored[i].Rows = after(l, table.Rows, func(any) bool { return true })
+		} else if at := slices.IndexFunc(t.untouched, func(first rule.Table) bool { return first.Name == table.Name }); at >= 0 {
 			seen.Stored[i].Rows = t.untouched[at].Rows
 		}
 	}

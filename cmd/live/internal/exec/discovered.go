@@ -15,12 +15,15 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
 // discoveredProgram is what is known of the program. Each run gets a copy.
 type discoveredProgram struct {
 	observedBehavior
 	hop sim.FoundHop
+	// protection has been applied to hop.
+	protection protect.Findings
 	// knowsSinks says that hop is complete, and hasBaseline that the baseline has its runs too.
 	knowsSinks, hasBaseline bool
 

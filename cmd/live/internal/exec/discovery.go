@@ -275,14 +275,13 @@ func (d *programBehaviorDiscoverer) findUncheckedWrites(ctx context.Context) err
 		}
 		return err
 	}
-	blind, err := test.Blind(ctx)
+	d.env.crossRun.baseline.SetRealRuns(hop.Delivery, hop.Runs)
+	d.discovered.hasBaseline = true
+	found, err := test.Find(ctx)
 	if err != nil {
 		return err
 	}
-	d.discovered.hop.SetBlind(blind)
-	d.env.crossRun.baseline.SetRealRuns(d.discovered.hop.Delivery, hop.Runs)
-	d.discovered.hasBaseline = true
-	protection := test.Find(ctx)
-	d.discovered.hop.SetUnprotected(protection.Unprotected, protection.Unknown)
+	d.discovered.protection = found
+	d.discovered.hop.Protect(found)
 	return failure
 }

@@ -113,7 +113,7 @@ func (p *runDispatcher) startWorkerIfNew(w *workerHandle) (err error) {
 		RunsDir:      env.router.runsDir,
 		Certificates: env.router.certificates, NoTLS: env.router.noTLS, OmittedEnvVars: env.router.omittedEnvVars,
 		Files: env.files, CrashLog: p.crashLogPath(),
-		DiscoveryHistories: p.discoveryHistories, RulesThatMissLostRecords: hop.Delivery.Blind, WindowClosingRecords: hop.World.Source().Later,
+		DiscoveryHistories: p.discoveryHistories, Protection: p.discovered.protection, WindowClosingRecords: hop.World.Source().Later,
 	}})
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/support/protect"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
@@ -42,9 +43,9 @@ type workerSetup struct {
 	CrashLog          string
 
 	// From these, it finds the same world as the main process.
-	DiscoveryHistories       []*model.History
-	RulesThatMissLostRecords []string
-	WindowClosingRecords     *input.Later
+	DiscoveryHistories   []*model.History
+	Protection           protect.Findings
+	WindowClosingRecords *input.Later
 }
 
 // workerJob is a run for a worker.

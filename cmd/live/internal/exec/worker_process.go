@@ -90,7 +90,7 @@ func discoverProgramFromHistories(hop sim.Hop, from *workerSetup) (discoveredPro
 	if err != nil || len(left) > 0 {
 		return discoveredProgram{}, errOtherTest
 	}
-	found.SetBlind(from.RulesThatMissLostRecords)
+	found.Protect(from.Protection)
 	found.World.Source().Later = from.WindowClosingRecords // it has the date of the day
 	return discoveredProgram{hop: found, knowsSinks: true}, nil
 }
