@@ -54,7 +54,11 @@ func TestExamples(t *testing.T) {
 				t.Errorf("the manual lacks the query of %s", file)
 			}
 			effort.WholeOnly(t, "payments")
-			f := campaign(t, world(t, program(true), postgres.RuleFiles(file)...), 0).Failure
+			wrong := program(true)
+			if name == "cache" { // the default claim of the same sums would fail first
+				wrong.Claims = []sim.Claim{sim.AtLeastOnce}
+			}
+			f := campaign(t, world(t, wrong, postgres.RuleFiles(file)...), 0).Failure
 			if f == nil || f.Property != "rule/"+name || len(f.Schedule.Faults) == 0 || !f.Repeats {
 				t.Errorf("the wrong program gives %+v", f)
 			}

@@ -154,15 +154,16 @@ func TestProducer(t *testing.T) {
 				}
 			}))
 		}}
+		h.Claims = []sim.Claim{sim.AtLeastOnce} // a failed request may have only one of its writes
 		if end := campaign(t, world(t, h, stored), 25).Conclusion; end.Status != want || len(end.Warnings) > 0 {
 			t.Errorf("got %+v, want %s", end, want)
 		}
 	}
 }
 
-func TestOnlyStatedClaimsCount(t *testing.T) {
+func TestWeakRuleKeepsTheCheckForLosses(t *testing.T) {
 	holds, lossy := postgres.Rule("no empty ID", "select from inbox where id = ''"), shop(func(j *job) { j.Commit(); j.isNew() })
-	for want, claims := range map[string][]sim.Claim{"": nil, "lost/orders": {sim.AtLeastOnce}} {
+	for want, claims := range map[string][]sim.Claim{"": {sim.AtMostOnce}, "lost/orders": nil} {
 		lossy.Claims, lossy.Replicas = claims, 1
 		res := play(t, world(t, lossy, holds), "", "crash # after request OffsetCommit 1")
 		if got := strings.Join(sim.Verdict(res.Broken), " "); got != want {
@@ -173,7 +174,7 @@ func TestOnlyStatedClaimsCount(t *testing.T) {
 
 func TestNothingWrittenIsNotTested(t *testing.T) {
 	w := world(t, shop(func(*job) {}), postgres.Rule("no debt", "select from balances where cents < 0"))
-	if end := campaign(t, w, 8).Conclusion; end.Status != sim.NotTested || !strings.Contains(end.Reason, "has written nothing") {
+	if end := campaign(t, w, 8).Conclusion; end.Status != sim.NotTested || !strings.Contains(end.Reason, "no other check can") {
 		t.Errorf("got %+v", end)
 	}
 }

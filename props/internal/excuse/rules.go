@@ -189,14 +189,14 @@ func unread(v *Verdict, d *diff.Diff) bool {
 }
 
 // staging: the record is in a sink that is empty without faults. If that is a table at rest, no relay will take it any more.
-// And if the user has said which of its rows are dead letters, the others excuse nothing. Nor does any row if the user has said that
-// the record needs its result in another sink.
+// And if the user has said which of its rows are dead letters, the others excuse nothing. Nor does a temporary object, if the user has said
+// that the record needs its result in another sink.
 func staging(v *Verdict, d *diff.Diff) bool {
 	r := list.Find(v.Run.Effects(v.Record, baseline.Temporary), (*row).Held)
 	if r == nil || r.Removal() && !r.Stored || v.Run.Rested() && r.Stored || v.Run.Of(r).StatedStates() != nil {
 		return false
 	}
-	lacksStated := list.Any(v.searched(d), func(k *sink) bool { return k.Stated.Results() })
+	lacksStated := !r.Stored && list.Any(v.searched(d), func(k *sink) bool { return k.Stated.Results() })
 	return v.ask(v.Run.Of(r).Guessed(baseline.Temporary) && !lacksStated, Staging, v.Run.Of(r), d)
 }
 

@@ -112,7 +112,7 @@ func rowsOf(k *sink, now Contents) string {
 		return "nothing in it can be compared"
 	case k.Aside:
 		return "may be lookups, metrics or notices"
-	case !k.IDs, k.Stated.Rows > 0:
+	case !k.IDs, k.Stated.Rows > 0, k.Most == 0 && now.Rows > 0:
 		return ""
 	case k.Uncounted:
 		return "the rows of a record differ between runs without faults"

@@ -50,7 +50,7 @@ func pays(careful bool) func(*Job, Parcel) {
 func TestLossesStayChecked(t *testing.T) {
 	const (
 		refusal  = "error # request Produce 2 INVALID_RECORD"
-		putFails = "crash # before request OffsetCommit 1; error program/0 life 2 call put 1 unavailable"
+		putFails = "crash # before call put 1\nerror program/0 life 2 call put 1 unavailable" // so that records wait
 	)
 	careful := EachParcel((*Job).Label)
 	careless := EachParcel(func(j *Job, p Parcel) { j.Failed(func() { j.Label(p) }) })
