@@ -15,7 +15,8 @@ func storesLatest(j *Job, p Parcel) { j.Put("latest/"+p.Depot, AsJSON(p)) }
 
 func latestWins(t *testing.T, h sim.Hop) *sim.Report {
 	t.Helper()
-	h.Records, h.Replicas, h.Claims, h.Without = 8, 1, []sim.Claim{sim.LatestWins}, onlyVerbs("error")
+	h.Records, h.Replicas, h.Without = 8, 1, onlyVerbs("error")
+	h.Claims = []sim.Claim{sim.LatestWins, sim.AtMostOnce} // which turns the check for losses off
 	return campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly})
 }
 

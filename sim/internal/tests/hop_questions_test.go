@@ -271,7 +271,8 @@ func TestQuestionEndsTheTest(t *testing.T) {
 func TestUncomparedCell(t *testing.T) {
 	w, err := small(sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 		if j.Failed(func() { addUp(true)(j, p) }) {
-			j.Send("orders.dlq", p.Depot, "%s", p.ID)
+			j.Send("orders.dlq", p.Depot, "a sum has failed")
+			addUp(true)(j, p)
 		}
 	})}).World(t)
 	if err != nil {
