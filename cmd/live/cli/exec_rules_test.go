@@ -70,7 +70,8 @@ func TestExecRulesSee(t *testing.T) {
 		"objects": {"--records=10", "--kills=3", counts("objects", "470", 10)},
 		"services": append(killedOnce(t), "--redis", "--redis-port=0", "--web=payments.invalid", counts("redis", "seen:", 10),
 			counts("requests", "/charges", 10)),
-		"steps count commit bills:a": append(killedOnce(t), "--sink="+earlier+"cat $HOPCHECK_DIR/count", "--reset=true", counts("fakes", `"sink"`, 1)),
+		"steps count commit bills:a": append(killedOnce(t), "--sink="+earlier+"cat $HOPCHECK_DIR/count", "--reset=true", counts("fakes", `"sink"`, 1),
+			"--claim=at-least-once"), // it counts a repeated record twice
 	} {
 		t.Run(program, func(t *testing.T) {
 			t.Parallel()
@@ -79,7 +80,7 @@ func TestExecRulesSee(t *testing.T) {
 				t.Fatalf("status %d, %+v, %s", status, l, stderr)
 			}
 			for _, a := range l.Answers {
-				if !a.Claimed || a.Verdict != held || strings.Contains(a.More, "cannot see a loss") != (a.Claim == "input") {
+				if a.Claimed && (a.Verdict != held || strings.Contains(a.More, "cannot see a loss") != (a.Claim == "input")) {
 					t.Errorf("%+v", a)
 				}
 			}

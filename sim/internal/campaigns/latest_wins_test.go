@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
@@ -13,11 +14,24 @@ import (
 
 func storesLatest(j *Job, p Parcel) { j.Put("latest/"+p.Depot, AsJSON(p)) }
 
+// latestWins tests that claim alone. The check for losses would find the same mistakes first.
 func latestWins(t *testing.T, h sim.Hop) *sim.Report {
 	t.Helper()
-	h.Records, h.Replicas, h.Without = 8, 1, onlyVerbs("error")
-	h.Claims = []sim.Claim{sim.LatestWins, sim.AtMostOnce} // which turns the check for losses off
-	return campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly})
+	h.Records, h.Replicas, h.Claims, h.Without = 8, 1, []sim.Claim{sim.LatestWins}, onlyVerbs("error")
+	w, err := h.World(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, p := range w.Properties {
+		if p.Kind() == props.KindLost {
+			w.Properties[i].Check = func(*model.History) []props.Broken { return nil }
+		}
+	}
+	r, err := sim.Campaign{World: w, Seed: 1, Part: sim.TableOnly}.Run(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
 }
 
 func TestLatestWinsNeedsTheLastRecord(t *testing.T) {
