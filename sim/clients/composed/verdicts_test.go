@@ -26,7 +26,7 @@ func jobProgram(number int) program {
 // TestJobsWithoutStatements wants no false "held" and no false accusation. A question is neither, but most runs must have none.
 func TestJobsWithoutStatements(t *testing.T) { testJobs(t, false) }
 
-// TestJobsWithRules wants the verdict of each run to be that of the count.
+// TestJobsWithRules wants each wrong run to be broken, and no right one.
 func TestJobsWithRules(t *testing.T) { testJobs(t, true) }
 
 // TestHardRuns has runs that were once judged wrongly, and that the default sample does not have.
@@ -135,9 +135,10 @@ func scoreOf(p program, r played) (s score, differences []string) {
 	case len(sim.QuestionsIn(r.History)) > 0:
 		s.verdict = asks
 	}
-	agrees := []score{{right, held}, {lucky, held}, {spoilt, broken}}
-	if !p.States { // a rule is only about the end, but a claim is also about each record
-		agrees = append(agrees, score{lucky, broken}, score{s.truth, asks})
+	// A rule is only about the end, but the check for losses is about each record. It may ask about a sink that the rule leaves out.
+	agrees := []score{{right, held}, {right, asks}, {lucky, held}, {lucky, broken}, {spoilt, broken}}
+	if !p.States {
+		agrees = append(agrees, score{s.truth, asks})
 	}
 	switch differences = r.brokenParts(); {
 	case p.States && props.RuleResult(r.History, p.Job) == nil:
