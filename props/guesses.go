@@ -75,7 +75,10 @@ var guesses = []Guess{
 	// The record and the sink of a row: baseline/links.go, baseline/names.go and observe/calls.go
 	{If: "a row has several IDs, and one of them gives each record a row", Then: "it counts only for that record", Override: "a rule"},
 	{If: "each row without an ID has a value that the rows of exactly one record have", Then: "it is a made-up ID, and the row belongs to that record", Override: "`Link`"},
-	{If: "a part of a path has a digit or a key, looks random, or is one of more than six values from the records", Then: "such paths are one sink", Override: "`Name`"},
+	{
+		If:   "a part of a path has a digit or a key, looks random, or is one of more than six values from the records",
+		Then: "such paths are one sink", Override: "`Name`",
+	},
 	{If: "a POST has the header `Idempotency-Key`", Then: "only the first accepted request with that key adds rows", Override: "`Key`"},
 	{If: "each run without faults gets 302 or 303 from a sink", Then: "such a response means success there. Elsewhere it is no write", Override: "a rule"},
 	// Values: baseline/learn_state.go

@@ -2,9 +2,12 @@ package rows
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"testing"
+
+	"github.com/hopcheck/hopcheck/sim/support/budget"
 )
 
 func TestRoundedKeepsAmounts(t *testing.T) {
@@ -39,4 +42,18 @@ func TestEachFieldOfAWideRowCounts(t *testing.T) {
 	if usual[cents] == fieldsOf(19, 0, 1)[cents] || usual[cents] != fieldsOf(19, 5, 2)[cents] {
 		t.Errorf("%s must depend on the last item, and not on other fields", cents)
 	}
+}
+
+func TestTooManyFieldsEndTheTest(t *testing.T) {
+	row := make(map[string]int)
+	for i := range budget.Fields.Size + 1 {
+		row[fmt.Sprint("field", i)] = 1
+	}
+	text, _ := json.Marshal(row)
+	defer func() {
+		if err, _ := recover().(error); !errors.Is(err, budget.Fields) {
+			t.Errorf("got %v, want the budget of fields", err)
+		}
+	}()
+	Reader{}.Data(text)
 }
