@@ -254,7 +254,7 @@ func TestStatesOfRows(t *testing.T) {
 			m.Claims, m.Sinks = []string{"exactly once"}, []props.Sink{{Name: "outbox where " + c.where, Role: props.DeadLetters}}
 		}
 		d, h := m.test(false)
-		if verdict, said := judged(d, h); verdict != c.verdict || !strings.Contains(said, c.says) || verdict == "asks" && d.Review(h).Questions[0].Fails == nil {
+		if verdict, said := judged(d, h); verdict != c.verdict || !strings.Contains(said, c.says) {
 			t.Errorf("%+v: %s%s", c, verdict, said)
 		}
 	}

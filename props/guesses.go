@@ -40,7 +40,7 @@ var guesses = []Guess{
 		Then: "they are markers or locks, and are ignored", Override: "`Role`", Asks: true,
 	}, {
 		If:   "a topic, an object or a server is named log, metric, trace, alert or error, beside other results",
-		Then: "a loss or a duplicate there gives \"not tested\", strict or not", Override: "`Role`", Asks: true,
+		Then: "a loss or a duplicate there gives \"not tested\"", Override: "`Role`", Asks: true,
 	},
 	{If: "runs without faults remove all that they write to a sink", Then: "it has no results", Override: "`Role`", Asks: true},
 	// Rows: baseline/bounds.go, baseline/count.go and excuse/rules.go

@@ -64,7 +64,7 @@ var meetings = []group{
 		"row t $ID | 2: row t $ID; delete t $ID | 3: row t 102 => lost",
 		"send a; row t $ID; mongo t | 2: send a; row t $ID; mongo t; delete t $ID; mongo t => holds",
 		"send a; row t $WORD - n=1; mongo t | 2: send a; row t $WORD - n=1; mongo t; delete t x; mongo t => holds",
-		"send a; row t $WORD - n=1 | 2: send a; row t $WORD - n=1; delete t x => asks: fails []",
+		"send a; row t $WORD - n=1 | 2: send a; row t $WORD - n=1; delete t x => asks: question [lost",
 		// Other sinks.
 		"POST a kind=bill | 2: POST spare kind=note => lost", "POST a | 2: PUT spare/$ID; DELETE spare/$ID - => lost",
 		"POST logs | 2: POST logs-spare => asks", "PUT a/$ID | 2: PUT a/$ID; POST spare => holds",
@@ -100,7 +100,7 @@ var meetings = []group{
 		linked + " | 2: " + linked + "; send labels - t=other; " + late + " => holds",
 		linked + " | 2: send labels - t=$LABEL; " + parcel + " => holds",
 		// Values.
-		"send a; row sums 1 - n=$N | 7: send a; row sums 1 - n=-9 => totals: question [lost]",
+		"send a; row sums 1 - n=$N | 7: send a; row sums 1 - n=-9 => totals: question [lost",
 		"row sums 1 - n=$N | 7: unfetched; trim orders => holds", "row sums 1 - n=$N | 7: event - alert ended-early => holds",
 		"row sums 1 - n=$N | 7: row sums 1 - n=$N; row sums 2 - n=1 => totals",
 		"send a; PUT sum - n=$N | 7: send a => asks: may be lookups",
@@ -192,7 +192,7 @@ var meetings = []group{
 		"row t $KEY | b1: | 5: send orders tombstone => holds",
 		"row t $KEY | *6: row t $KEY; delete t $KEY | 5: row t $KEY; delete t $KEY => holds",
 		"PUT t/$KEY | 5: PUT t/$KEY; DELETE t/$KEY - => holds",
-		"row t $KEY n=$N | 5: row t $KEY n=$N; as 2 row t $KEY n=3 => holds: question [duplicate]",
+		"row t $KEY n=$N | 5: row t $KEY n=$N; as 2 row t $KEY n=3 => holds: question [duplicate",
 		"row t $KEY n=$N | 2: | 5: row t $KEY n=$N; as 2 row t $KEY n=3 => asks",
 	}},
 	{claiming("at least once", model.InputTombstones), []string{
@@ -223,7 +223,7 @@ var meetings = []group{
 	{of(props.Delivery{Entities: true}), []string{
 		changes + " | 2.1: send dlq step=$STEP | 2.2: " + changes + "; row t $ID s=paid => duplicate",
 		changes + " | 7.1: | 7.2: " + changes + "; row t $ID s=paid; lag orders => asks",
-		changes + " | 2.2: " + changes + "; row t $ID s=paid => asks: question [duplicate]",
+		changes + " | 2.2: " + changes + "; row t $ID s=paid => asks: question [duplicate",
 		changes + " | 2.2: row t $ID s=odd => asks", changes + " | 7.1: row t $ID s=odd | 7.2: " + changes + "; lag orders => holds",
 		changes + " | b1.1: | 2.0: send dlq step=$STEP | 2.1: => holds", changes + " | b1.1: | 2.0: send dlq step=$STEP | 2.1: | 2.2: => lost",
 		changes + " | *2.2: delete t $ID | 2.0: send dlq step=$STEP | 2.1: send dlq step=$STEP | 2.2: => holds",

@@ -144,7 +144,7 @@ func judged(d props.Delivery, h *model.History) (verdict, sentences string) {
 	verdict = "holds"
 	for _, q := range review.Questions {
 		sentences += fmt.Sprintf("\n  question %v: %s %s", q.About, q.Asks, q.Seen)
-		sentences += fmt.Sprintf("\n    fails %v%s %s", q.Fails, choose(q.Blocks, ", blocks", ""), must(json.Marshal([][]props.Correction{q.Yes, q.No})))
+		sentences += fmt.Sprintf("\n    %s%s", choose(q.Blocks, "blocks ", ""), must(json.Marshal([][]props.Correction{q.Yes, q.No})))
 		sentences += choose(q.Hint != "", "\n    "+q.Hint, "")
 		if slices.ContainsFunc(q.About, func(k props.Kind) bool { return slices.Contains(kinds, string(k)) }) {
 			verdict = "asks"

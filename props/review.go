@@ -99,9 +99,6 @@ type Question struct {
 	No  []Correction `json:"no,omitempty"`
 	// About are the kinds of property that it leaves open.
 	About []Kind `json:"about"`
-	// Fails are those of About that would be broken but for the name of a sink or the state of a row, or because the only result was
-	// deleted. If one is claimed, the test is not tested, strict or not.
-	Fails []Kind `json:"fails,omitempty"`
 	// Blocks says that runs without faults show the same. Nothing can be tested until it is answered.
 	Blocks bool `json:"blocks,omitempty"`
 	// Hint says how the test can do without the question. It may be empty.
@@ -114,7 +111,7 @@ func questionsOf(run *baseline.Run, all []*excuse.Question) []Question {
 		asks, yes, no := explain.Ask(run, q)
 		return Question{
 			Asks: model.Printable(asks), Seen: model.Printable(explain.Seen(run, q)), Yes: list.Map(yes, correctionOf), No: list.Map(no, correctionOf),
-			About: kinds(q.About), Fails: kinds(q.Fails), Blocks: q.Blocks, Hint: explain.Hint(q),
+			About: kinds(q.About), Blocks: q.Blocks, Hint: explain.Hint(q),
 		}
 	})...)
 }
@@ -130,7 +127,7 @@ func WithQuestions(all []Question, more ...Question) []Question {
 		if q.About[0] == KindLost && !slices.Contains(all[i].About, KindLost) { // it shows more than a duplicate does
 			all[i].Seen = q.Seen
 		}
-		all[i].About, all[i].Fails = list.Set(all[i].About, q.About), list.Set(all[i].Fails, q.Fails)
+		all[i].About = list.Set(all[i].About, q.About)
 	}
 	return all
 }

@@ -96,7 +96,6 @@ func TestProtected(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			effort.WholeOnly(t, "no-claim-fits", "rule-of-table")
-			c.hop.Strict = true
 			w := world(t, c.hop, c.rules...)
 			report := campaign(t, w, 1)
 			run, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1})

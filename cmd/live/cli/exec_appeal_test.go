@@ -118,7 +118,7 @@ func TestExecSameOrder(t *testing.T) {
 	effort.WholeOnly(t)
 	t.Parallel()
 	plan := savedAs(t, "schedule", "world program\nseed 1\ninput steady\ncrash program/0 life 1 before request Produce 1\n")
-	l, stderr, status := runExec(t, consumerThat(t, "turns"), "--records", "16", "--claim", "same-state", "--strict", "--schedule", plan)
+	l, stderr, status := runExec(t, consumerThat(t, "turns"), "--records", "16", "--claim", "same-state", "--schedule", plan)
 	if status != 0 {
 		t.Errorf("status %d, %+v, %s", status, l, stderr)
 	}

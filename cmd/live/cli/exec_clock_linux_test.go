@@ -92,7 +92,7 @@ func TestExecLongFaults(t *testing.T) {
 	needsLibraries(t, "clock")
 	t.Setenv(waitsLong, "1")
 	const seconds = 60
-	l, stderr, status := runExec(t, consumerThat(t, "alike minute-and-drops"), "--strict")
+	l, stderr, status := runExec(t, consumerThat(t, "alike minute-and-drops"))
 	b := l.Bound
 	if status != exit.Broken || b == nil {
 		t.Fatalf("status %d, %+v, %s", status, l, stderr)
@@ -101,7 +101,7 @@ func TestExecLongFaults(t *testing.T) {
 	if t.Log(b.Says); b.FailsS < 0.8*seconds || b.SurvivesS > 1.1*seconds || b.SurvivesS < 0.9*b.FailsS {
 		t.Errorf("want a bound near %d s", seconds)
 	}
-	l, stderr, status = runExec(t, consumerThat(t, "alike minute-and-exits"), "--strict")
+	l, stderr, status = runExec(t, consumerThat(t, "alike minute-and-exits"))
 	if status != 0 || l.Bounds.OutageS != 180 || l.Bounds.DowntimeS != 600 {
 		t.Errorf("the correction: status %d, %+v, %s", status, l, stderr)
 	}

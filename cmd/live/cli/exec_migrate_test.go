@@ -60,7 +60,7 @@ func TestExecMigrate(t *testing.T) {
 func TestExecFirstContents(t *testing.T) {
 	t.Parallel()
 	with := func(command string) []string {
-		return []string{"--redis", "--redis-port=0", "--kafka-port=0", "--s3-port=0", "--isolation=none", "--strict", "--migrate", command}
+		return []string{"--redis", "--redis-port=0", "--kafka-port=0", "--s3-port=0", "--isolation=none", "--migrate", command}
 	}
 	by := func(program string) []string { // this binary prints the program's error, and always has status 1
 		return with("{ " + shell(consumerThat(t, "alike "+program)...) + " || true; } 2>&1 | grep -x '<nil>'")

@@ -72,7 +72,7 @@ func TestExecRareLoss(t *testing.T) {
 		if err := os.Mkdir(spool, 0o700); err != nil {
 			t.Fatal(err)
 		}
-		if l, status := run(t, spool, "--workers=4", "--strict"); status != exit.Undecided || !strings.Contains(l.Why, "they share files such as "+spool) {
+		if l, status := run(t, spool, "--workers=4"); status != exit.Undecided || !strings.Contains(l.Why, "they share files such as "+spool) {
 			t.Error("want a doubt that names the file")
 		}
 	})

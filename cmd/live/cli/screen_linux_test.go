@@ -50,7 +50,7 @@ func TestScreens(t *testing.T) {
 	}{
 		"pass":     {"invoices:paid commit", 0, report.PassLines, nil},
 		"loss":     {"commit invoices:paid", exit.Broken, report.FailureLines, nil},
-		"question": {"even:invoices commit", exit.Undecided, report.FailureLines, []string{"--strict", "--without", "downtime"}},
+		"question": {"even:invoices commit", exit.Undecided, report.FailureLines, []string{"--without", "downtime"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

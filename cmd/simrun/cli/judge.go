@@ -170,7 +170,11 @@ func judged(page draw.Page, path string) *Result {
 			r.Kills++
 		}
 	}
-	r.decide(sim.Facts{Broken: len(page.Broken) > 0, Schedules: 1, NoAudit: !model.Audit(h).Ran(), Unjudged: page.Undecided})
+	unjudged := page.Undecided
+	if unjudged == "" && len(page.Questions) > 0 {
+		unjudged = page.Questions[0].Asks
+	}
+	r.decide(sim.Facts{Broken: len(page.Broken) > 0, Schedules: 1, NoAudit: !model.Audit(h).Ran(), Unjudged: unjudged})
 	if len(page.Broken) > 0 {
 		r.Property, r.Witness = page.Broken[0].Property, page.Broken[0].Witness
 		r.Story = story.Tell(h, page.Broken[0])
@@ -227,12 +231,9 @@ func (p *program) writeJudged(to io.Writer, w sim.World, page draw.Page, r *Resu
 	if r.Says != "" {
 		fmt.Fprintln(to, colour.Doubt(r.Says))
 	}
-	verdict := colour.Verdict(r.Verdict)
-	if len(page.Questions) > 0 && len(page.Broken) == 0 {
-		if fmt.Fprintln(to, strings.TrimSpace(sim.QuestionLines(page.Questions, nil))); r.Verdict == held {
-			verdict = colour.Doubt("unknown")
-		}
+	if len(r.Questions) > 0 {
+		fmt.Fprintln(to, strings.TrimSpace(sim.QuestionLines(r.Questions, nil)))
 	}
-	_, err := fmt.Fprintf(to, "verdict: %s\n", verdict)
+	_, err := fmt.Fprintf(to, "verdict: %s\n", colour.Verdict(r.Verdict))
 	return err
 }

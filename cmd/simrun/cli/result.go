@@ -41,7 +41,7 @@ type Result struct {
 	WallS     Seconds  `json:"wall_s"`    // real time, added up over all workers; of a summary, from start to end
 
 	Says string `json:"says,omitempty"` // a remark for people
-	// Questions leave the verdict on a history unknown. Unless its test was strict, Verdict is still held.
+	// Questions leave the verdict on a history open.
 	Questions []sim.Question `json:"questions,omitempty"`
 	// Story explains Witness, if that is about a record or a row of a hop.
 	Story *story.Story `json:"story,omitempty"`

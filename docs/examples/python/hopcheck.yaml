@@ -1,3 +1,2 @@
 command: python billing.py
 record: '{"order":"{id}","cents":500}'
-strict: true

@@ -68,12 +68,12 @@ const (
 	Reasons // is their number
 )
 
-// Question is a difference that only the user can decide. About, Fails and Blocks are as in props.Question.
+// Question is a difference that only the user can decide. About and Blocks are as in props.Question.
 type Question struct {
-	Reason       Reason
-	Sink         *sink
-	About, Fails []string
-	Blocks       bool
+	Reason Reason
+	Sink   *sink
+	About  []string
+	Blocks bool
 
 	Diff     *diff.Diff  // if it is about a record
 	Value    *diff.Value // if it is about a value
@@ -186,24 +186,9 @@ func (v *Verdict) ask(condition bool, why Reason, k *sink, d *diff.Diff) bool {
 		} else if d.Kind == diff.Partial && why == Log {
 			q.About[0] = Partial
 		}
-		if q.failsAnyTest(v) {
-			q.Fails = q.About
-		}
 		v.Questions = append(v.Questions, q)
 	}
 	return condition
-}
-
-// failsAnyTest reports whether no test may pass while a question is open: it rests on a name, on the state of a row in place of
-// another sink's result, or on the deletion of the only result.
-func (q *Question) failsAnyTest(v *Verdict) bool {
-	switch q.Reason {
-	case DeadLetters:
-		return q.Sink.Role != baseline.DeadLetters && q.Diff.Kind == diff.Lacks
-	case Parked:
-		return list.Any(q.Diff.Sinks, func(k *sink) bool { return k.Name != q.Sink.Whole })
-	}
-	return q.Reason == Log || q.Reason == Expired && !v.Written()
 }
 
 // deadIn returns the reason for a question about a sink that has dead letters only by a guess.

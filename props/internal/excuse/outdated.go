@@ -23,11 +23,8 @@ func Outdated(run *baseline.Run) (all []*diff.Outdated) {
 // askAboutOutdated lets the questions about the loss of a record leave [Stale] open too, if its key would end with an old record.
 func (v *Verdict) askAboutOutdated() {
 	for _, q := range v.Questions {
-		if q.About[0] != Lost || v.Outdates(q.Diff) == nil {
-			continue
-		}
-		if q.About = append(slices.Clip(q.About), Stale); q.Fails != nil {
-			q.Fails = q.About
+		if q.About[0] == Lost && v.Outdates(q.Diff) != nil {
+			q.About = append(slices.Clip(q.About), Stale)
 		}
 	}
 }

@@ -135,26 +135,26 @@ func afterDetours(run *baseline.Run) (all []*Question) {
 }
 
 func valuesIn(k *sink) []*Question {
-	ask := func(found []diff.Value, why Reason, fails []string, also ...string) []*Question {
+	ask := func(found []diff.Value, why Reason, also ...string) []*Question {
 		return list.Map(found, func(v diff.Value) *Question {
 			about := map[bool]string{false: Lost, true: Duplicate}[v.Repeats && why != Expired]
-			return &Question{Reason: why, Sink: k, Value: &v, About: append([]string{about}, also...), Fails: fails}
+			return &Question{Reason: why, Sink: k, Value: &v, About: append([]string{about}, also...)}
 		})
 	}
 	switch found, others := diff.Values(k), k.Run.Results != nil; {
 	case diff.Purged(k) && (k.Stated.Expires || others && expiresByItself(k)):
 	case diff.Purged(k):
-		return ask(diff.Measures(k, k.Run.Ref.States[k.Name]), Expired, map[bool][]string{false: {Lost, Totals, Values}}[others], Totals, Values)
+		return ask(diff.Measures(k, k.Run.Ref.States[k.Name]), Expired, Totals, Values)
 	case k.Role != baseline.Results:
-		return ask(found, Markers, nil, Values)
+		return ask(found, Markers, Values)
 	case found != nil && k.MayBeLog:
-		return ask(found, Log, []string{stateKind(k)}, stateKind(k))
+		return ask(found, Log, stateKind(k))
 	case found != nil && k.MayLink():
-		return ask(found, Unlinked, nil)
+		return ask(found, Unlinked)
 	case found != nil:
-		return ask(found, Differs, nil)
+		return ask(found, Differs)
 	case k.Unreadable(false) == "" && !baseline.PositionName.MatchString(k.Name) && !(k.Values && k.KeyedByTime()):
-		return ask(diff.Measures(k, k.Run.Ref.Fixed[k.Name]), Fixed, nil, Values)
+		return ask(diff.Measures(k, k.Run.Ref.Fixed[k.Name]), Fixed, Values)
 	}
 	return nil
 }

@@ -5,7 +5,7 @@
 // program, and a start at the beginning. The programs have no Hopcheck code.
 //
 // CheckHop plays all of them. `live exec` plays two wrong programs of each kind, six corrections, and the samples for
-// Python, Node and Java in testdata. Both are strict, and have their default campaign.
+// Python, Node and Java in testdata. Both have their default campaign.
 //
 //	.ci/more planted
 //	ONLY=/sim .ci/more planted                                # one mode

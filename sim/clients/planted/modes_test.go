@@ -158,7 +158,7 @@ var properties = map[string]string{
 func (tools tools) exec(t *testing.T, args ...string) result {
 	live, err := tools.live()
 	check(t, err)
-	stdout, r := play(t, live, append([]string{"exec", "--strict", "--json"}, args...)...)
+	stdout, r := play(t, live, append([]string{"exec", "--json"}, args...)...)
 	lines := strings.Split(strings.TrimSpace(stdout), "\n")
 	last := struct {
 		*result

@@ -95,7 +95,7 @@ func (c Campaign) notCovered(conclusion *Conclusion, r *Report, isShard bool) []
 		all = append(all, r.NotServed.String())
 	}
 	if len(conclusion.Answers) > 0 {
-		all = append(all, c.Tally.NotCovered()...)
+		all = append(all, c.Tally.Behaviour.UncoveredPrograms()...)
 	}
 	if c.Tally != nil && !isShard {
 		all = append(all, claims.UnmatchedStatements(c.Tally.Behaviour.Sinks, slices.Concat(conclusion.Holdings, c.Tally.Holdings()))...)

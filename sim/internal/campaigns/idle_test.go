@@ -116,7 +116,7 @@ func cpuSeconds(t *testing.T) float64 {
 	return time.Duration(used.Utime.Nano() + used.Stime.Nano()).Seconds()
 }
 
-// BenchmarkSlowSink compares the strict test of a correct slow sink with that of one that writes at once.
+// BenchmarkSlowSink compares the test of a correct slow sink with that of one that writes at once.
 func BenchmarkSlowSink(b *testing.B) {
 	secondsOfTest := func(t *testing.T, every time.Duration) float64 {
 		before := cpuSeconds(t)

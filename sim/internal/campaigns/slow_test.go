@@ -121,8 +121,8 @@ func linesOf(records []*kgo.Record) string {
 	return lines.String()
 }
 
-// strictHop has only some verbs, and the usual input.
-func strictHop(run func(context.Context) error, verbs ...string) sim.Hop {
+// verbsHop has only some verbs, and the usual input.
+func verbsHop(run func(context.Context) error, verbs ...string) sim.Hop {
 	others := slices.DeleteFunc(schedule.VerbNames(), func(verb string) bool { return slices.Contains(verbs, verb) })
 	return sim.Hop{Run: run, Records: 12, Without: append(others, "each-record", schedule.Quiet, schedule.Gaps, schedule.Bursts)}
 }
@@ -174,7 +174,7 @@ func TestMistakesOfSlowSinks(t *testing.T) {
 	} {
 		t.Run(sink.String(), func(t *testing.T) {
 			effort.WholeOnly(t, "1m55s_or_0_ignores_a_failed_upload")
-			h := strictHop(sink.run, "crash", "error", "delay")
+			h := verbsHop(sink.run, "crash", "error", "delay")
 			f := wantKind(t, tableOnly(t, h), kind)
 			if f.NotShrunk || !f.Repeats {
 				t.Errorf("want a shrunk schedule that repeats:\n%v", f.Schedule)
@@ -187,7 +187,7 @@ func TestCorrectSlowSinksHold(t *testing.T) {
 	for _, sink := range []slowSink{{every: 115 * time.Second}, {every: 10 * time.Minute}, {every: 5 * time.Minute, size: 2000}} {
 		t.Run(sink.String(), func(t *testing.T) {
 			effort.WholeOnly(t, "1m55s_or_0")
-			r := tableOnly(t, strictHop(sink.run, effort.Pick([]string{"crash", "error"}, schedule.VerbNames())...))
+			r := tableOnly(t, verbsHop(sink.run, effort.Pick([]string{"crash", "error"}, schedule.VerbNames())...))
 			if r.Failure != nil || r.Table.Untested() != "" {
 				t.Fatalf("want held, got %v %s", r.Failure, r.Table.Untested())
 			}
@@ -206,7 +206,7 @@ func TestMemberJoinsWhileRecordsWait(t *testing.T) {
 	for verb, replicas := range map[string]int{"deploy": 1, "pause": 2} {
 		t.Run(verb, func(t *testing.T) {
 			effort.WholeOnly(t, "deploy")
-			h := strictHop(slowSink{every: 3 * time.Minute, mistake: dropsAllAtRevoke}.run, verb)
+			h := verbsHop(slowSink{every: 3 * time.Minute, mistake: dropsAllAtRevoke}.run, verb)
 			h.Replicas, h.Records = replicas, 40
 			wantKind(t, tableOnly(t, h), "lost")
 		})
@@ -214,7 +214,7 @@ func TestMemberJoinsWhileRecordsWait(t *testing.T) {
 }
 
 func TestLastRecordsOfABatchWait(t *testing.T) {
-	h := strictHop(slowSink{size: 200}.run, "error")
+	h := verbsHop(slowSink{size: 200}.run, "error")
 	h.Partitions, h.Replicas = 1, 1
 	f := wantKind(t, tableOnly(t, h), "stuck")
 	if risk, why := f.Risk(); risk != schedule.PartialBatch || !strings.Contains(why, "leaves its last records waiting") {
@@ -230,7 +230,7 @@ func TestLastRecordsOfABatchWait(t *testing.T) {
 
 // Here no fault at the upload is played, as if the plan had a mistake.
 func TestWriteThatNoFaultHasMetDoesNotHold(t *testing.T) {
-	h := strictHop(slowSink{every: time.Minute, mistake: ignoresError}.run, "crash", "error")
+	h := verbsHop(slowSink{every: time.Minute, mistake: ignoresError}.run, "crash", "error")
 	w, err := h.World(t)
 	if err != nil {
 		t.Fatal(err)
@@ -264,7 +264,7 @@ func datedNames(dayOf func(*kgo.Record) time.Time) func(context.Context) error {
 }
 
 func TestDayEndsBeforeARepetition(t *testing.T) {
-	h := strictHop(datedNames(func(*kgo.Record) time.Time { return time.Now() }), "crash", "downtime")
+	h := verbsHop(datedNames(func(*kgo.Record) time.Time { return time.Now() }), "crash", "downtime")
 	h.Claims = []sim.Claim{sim.ExactlyOnce}
 	f := wantKind(t, tableOnly(t, h), "duplicate")
 	if risk, _ := f.Risk(); risk != "midnight" || f.Schedule.Midnight == 0 {
@@ -318,7 +318,7 @@ func archive(j *Job, removesFirst bool) {
 }
 
 func TestWorkAfterTheLastCommitIsTested(t *testing.T) {
-	h := strictHop(archiving(true), "crash")
+	h := verbsHop(archiving(true), "crash")
 	h.Records, h.Replicas = 4, 1
 	wantKind(t, tableOnly(t, h), "lost")
 	effort.WholeOnly(t)

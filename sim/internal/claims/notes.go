@@ -10,7 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/message"
 )
 
-// Notes and warnings stand beside the verdict, and do not change it. They say what the test has assumed, and what it cannot see.
+// Notes stand beside the verdict, and do not change it. They say what the test has assumed, and what it cannot see.
 
 // InputNotes say beside a verdict what was assumed about the input, and what was not tried.
 func (b Behaviour) InputNotes() (all []message.Words) {
@@ -43,8 +43,8 @@ func (b Behaviour) idleRequests() (all []message.Words) {
 	return all
 }
 
-// hopWarnings names the programs of a pipeline about which the verdict says nothing.
-func (b Behaviour) hopWarnings() (all []string) {
+// UncoveredPrograms names the programs of a pipeline about which the verdict says nothing.
+func (b Behaviour) UncoveredPrograms() (all []string) {
 	for _, hop := range b.programs() {
 		if b.UsesBaseline() && !b.ProgramWrites(hop.Name, IsJudged) {
 			all = append(all, hop.Name+" writes nothing that can be judged, so the verdict does not cover what it loses or repeats")
@@ -61,11 +61,6 @@ func LaterWarning(later *input.Later) string {
 	}
 	return fmt.Sprintf("the program writes when a window ends, so the test sends each record again at the end of a run: with its key, a new ID, and "+
 		"%.0f days later in %s. These later records are not judged", later.By.Hours()/24, where)
-}
-
-// NotCovered says about which parts of the program the answers say nothing.
-func (t *Tally) NotCovered() []string {
-	return t.Behaviour.hopWarnings()
 }
 
 // Remarks are about commits that are odd, but have broken no guarantee.

@@ -62,7 +62,7 @@ func hop(t *testing.T) sim.Hop {
 	}
 	h := sim.Hop{
 		Run: Programs[s.Program].Run, Claims: s.Claims, Records: s.Records, Replicas: s.Replicas, Without: s.Without, Sinks: s.Sinks,
-		Strict: s.Strict, With: s.With, Input: s.Input, Objects: s.Objects, Health: s.Health,
+		With: s.With, Input: s.Input, Objects: s.Objects, Health: s.Health,
 	}
 	if s.Rule != "" {
 		h.Rules = append(h.Rules, postgres.Rule(RuleName, s.Rule))

@@ -19,6 +19,5 @@ type Settings struct {
 	Postgres          string // the schema, or "" for no database
 	Objects, Health   string
 	Redis, Toy        bool
-	Strict            bool
 	Rule              string // the query of the rule with the name RuleName, or ""
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/s3"
 )
 
-// shortFaults saves minutes in each strict case. A later flag replaces it.
+// shortFaults saves minutes in each case. A later flag replaces it.
 const shortFaults = "--outage=10s"
 
 // liveExec plays a case by `live exec`. The program is this binary: see TestMain.

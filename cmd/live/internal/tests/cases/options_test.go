@@ -95,11 +95,6 @@ var options = map[string]func(c *testCase, value string) error{
 		c.flag(inExec, "--rule", ruleFile)
 		return nil
 	},
-	"strict": func(c *testCase, value string) error {
-		c.hop.Strict = true
-		c.flag(inExec, "--strict")
-		return corpus.OneOf(value, "yes")
-	},
 	"long faults": func(c *testCase, value string) error {
 		c.flag(inExec, "--outage=0")
 		c.flag(inRun, "--outage=0")

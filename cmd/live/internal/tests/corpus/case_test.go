@@ -41,7 +41,7 @@ func TestMistakes(t *testing.T) {
 func TestSectionsShareTheFirstLines(t *testing.T) {
 	cases, err := Parse("shop", "dir/case.txt", `
 		needs: python
-		flags: --strict
+		flags: --quiet
 		correct: python a.py right
 		hold flags: --kills 8
 		[pair]
@@ -63,12 +63,12 @@ func TestSectionsShareTheFirstLines(t *testing.T) {
 		}
 	}
 	want := []string{
-		"shop:pair replay dir/pair.schedule python --strict --redis python a.py wrong",
-		"shop:pair replay dir/pair.schedule python --strict python a.py right",
-		"shop:pair search dir/pair.schedule python --strict --redis python a.py wrong",
-		"shop:pair hold dir/pair.schedule python --strict --kills 8 python a.py right",
-		"shop:alone replay dir/pair.schedule node postgres --strict python a.py right",
-		"shop:alone hold dir/pair.schedule node postgres --strict --kills 8 python a.py right",
+		"shop:pair replay dir/pair.schedule python --quiet --redis python a.py wrong",
+		"shop:pair replay dir/pair.schedule python --quiet python a.py right",
+		"shop:pair search dir/pair.schedule python --quiet --redis python a.py wrong",
+		"shop:pair hold dir/pair.schedule python --quiet --kills 8 python a.py right",
+		"shop:alone replay dir/pair.schedule node postgres --quiet python a.py right",
+		"shop:alone hold dir/pair.schedule node postgres --quiet --kills 8 python a.py right",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got:\n%s", strings.Join(got, "\n"))

@@ -100,9 +100,9 @@ func compacting(every time.Duration, wrong bool) program {
 }
 
 func TestCompactionWrong(t *testing.T) {
-	sim.CheckHop(t, sim.Hop{Run: compacting(time.Minute, true), Claims: once, Strict: true, Rest: 5 * time.Minute})
+	sim.CheckHop(t, sim.Hop{Run: compacting(time.Minute, true), Claims: once, Rest: 5 * time.Minute})
 }
 
 func TestCompactionRight(t *testing.T) {
-	sim.CheckHop(t, sim.Hop{Run: compacting(time.Minute, false), Claims: once, Strict: true, Rest: 5 * time.Minute})
+	sim.CheckHop(t, sim.Hop{Run: compacting(time.Minute, false), Claims: once, Rest: 5 * time.Minute})
 }
