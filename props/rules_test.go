@@ -152,7 +152,7 @@ var rules = []group{
 		"row sums 1 - n=$N | 7: event - fault note=adds-partition => holds",
 		"send parts - n=0.25 | 2: => totals: the sum of n is 1.75; without faults it is 2",
 		"send invoices; row sums 1 - n=$N | 7: send invoices; row sums 1 - n=9 => totals: question [duplicate",
-		"send invoices; send metrics - n=1 | 2: send invoices => asks: question [totals",
+		"send invoices; send metrics - n=1 | 2: send invoices => asks: question [lost totals",
 		"send invoices at=$RUN | 2: send invoices at=7 => holds: not compared: at",
 		"send invoices at=$RUN | 2: send invoices => asks: at is empty; without faults it is set",
 		"send invoices s=sent at=$RUN | 2: send invoices s=new => asks: May at in topic invoices differ",

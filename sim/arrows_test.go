@@ -57,7 +57,7 @@ var arrows = []struct {
 	{"sim/decode/...", []string{"sim/decode"}},
 	{"sim/rows", []string{"model", "sim/decode", "sim/tap"}},
 	{"sim/internal/lakeaudit", []string{"model", "sim/catalog", "sim/internal/situation", "sim/rows", "sim/tap"}},
-	{"sim/engine", []string{"model", "sim/internal/lakeaudit", "sim/rows", "sim/s3", "sim/schedule", "sim/tap"}},
+	{"sim/engine", []string{"model", "sim/internal/lakeaudit", "sim/internal/situation", "sim/rows", "sim/s3", "sim/schedule", "sim/tap"}},
 	{"sim/internal/dates", nil},
 	{"sim/internal/expiry", []string{"model"}},
 	{"sim/internal/variety", []string{"sim/tap"}},

@@ -92,8 +92,8 @@ type Hop struct {
 	Changes []string
 	// Without names risks that you accept, such as "leader" for a producer with acks=1: see [Risks].
 	Without []string
-	// Outage is for how long a server is down, default 3 minutes, and the program, default 10 minutes. A lower value also
-	// shortens delays and pauses. It is between a second and a day.
+	// Outage is for how long a server and the program are down. By default, a server is down for 3 minutes, or for 65 if the
+	// program keeps retrying, and the program for 10. A lower value also shortens delays and pauses. It is between a second and a day.
 	Outage time.Duration
 	// Servers are the web services that the program calls, by address: "payments:80". All runs use the same
 	// handlers, so these must not keep state.

@@ -83,7 +83,7 @@ func TestBadFirstRows(t *testing.T) {
 		"select {id}::int":                                          "write {int}",
 		"select {id};\ncommit;":                                     "order.sql:2: the file runs in a transaction",
 		"copy customers from stdin;\n{id}\n\\.\n":                   "order.sql:1: COPY cannot run for each ID",
-		"insert into orders (id) values ({id}) -- of no customer\n": "none of the IDs in its records was found",
+		"insert into orders (id) values ({id}) -- of no customer\n": "looks up the ID of each record in table orders, finds no row",
 	} {
 		h := paying(t, text, "update orders set paid = true where id = $1 and customer = $2", false)
 		if _, err := h.World(t); err == nil || !strings.Contains(err.Error(), want) {

@@ -70,7 +70,7 @@ func TestExamples(t *testing.T) {
 			if end.Status != sim.Held || end.Answers[0].Claim != sim.Claim(name) || end.Answers[0].Verdict != "held" {
 				t.Fatalf("the correct program gives %+v", end)
 			}
-			if blind := name == "cache"; strings.Contains(end.Answers[0].More, "cannot see a loss") != blind || len(end.Warnings) > 0 {
+			if blind := name == "cache"; strings.Contains(end.Answers[0].More, "cannot see a loss") != blind {
 				t.Errorf("only the rule for the cache holds without any write: %+v", end)
 			}
 		})

@@ -97,8 +97,12 @@ func TestProtected(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			effort.WholeOnly(t, "no-claim-fits", "rule-of-table")
 			w := world(t, c.hop, c.rules...)
-			report := campaign(t, w, 1)
-			run, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1})
+			calm := schedule.Schedule{World: w.Name, Seed: 1}
+			report, err := sim.Campaign{World: w, Replay: &sim.Saved{Schedule: calm}}.Run(t)
+			if err != nil {
+				t.Fatal(err)
+			}
+			run, err := sim.Run(t, w, calm)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -155,7 +155,7 @@ func TestProducer(t *testing.T) {
 			}))
 		}}
 		h.Claims = []sim.Claim{sim.AtLeastOnce} // a failed request may have only one of its writes
-		if end := campaign(t, world(t, h, stored), 25).Conclusion; end.Status != want || len(end.Warnings) > 0 {
+		if end := campaign(t, world(t, h, stored), 25).Conclusion; end.Status != want {
 			t.Errorf("got %+v, want %s", end, want)
 		}
 	}

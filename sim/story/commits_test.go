@@ -77,8 +77,8 @@ func playOne(t *testing.T, h sim.Hop, input, fault string) *sim.Report {
 	return run(t, h, sim.Campaign{Replay: &sim.Saved{Schedule: s}})
 }
 
-func warns(r *sim.Report, of string) bool {
-	return slices.ContainsFunc(r.Conclusion.Warnings, func(text string) bool { return strings.Contains(text, of) })
+func remarks(r *sim.Report, of string) bool {
+	return slices.ContainsFunc(r.Conclusion.Remarks, func(text string) bool { return strings.Contains(text, of) })
 }
 
 func wantTooHigh(t *testing.T, f *sim.Failure, says string) {
@@ -101,7 +101,7 @@ func TestKillAfterALull(t *testing.T) {
 
 func TestPastEndWithoutALoss(t *testing.T) {
 	r := playOne(t, commitsWhileIdle(uncured), schedule.Lull, "delay program/0 life 1 request Produce 1 by 1s")
-	if end := r.Conclusion; end.Status != sim.NotTested || !warns(r, "past the end of the log") || end.Answers[0].Verdict != "unknown" {
+	if end := r.Conclusion; end.Status != sim.NotTested || !remarks(r, "past the end of the log") || end.Answers[0].Verdict != "unknown" {
 		t.Errorf("%+v", end)
 	}
 }
@@ -110,7 +110,7 @@ func TestPastEndIsAccepted(t *testing.T) {
 	h := commitsWhileIdle(uncured)
 	h.Without = []string{schedule.Lull}
 	r := playOne(t, h, schedule.Lull, "delay program/0 life 1 request Produce 1 by 1s")
-	if end := r.Conclusion; end.Status != sim.Held || !warns(r, "past the end of the log") {
+	if end := r.Conclusion; end.Status != sim.Held || !remarks(r, "past the end of the log") {
 		t.Errorf("%+v", end)
 	}
 }
@@ -162,7 +162,7 @@ func TestCommitAfterAPause(t *testing.T) {
 	} {
 		c.Records = 30
 		r := playOne(t, c.Hop, "", "pause program/0 life 1 at request Produce 3 for 70s")
-		if r.Conclusion.Status != sim.Held || r.Faults == 0 || warns(r, "moved backwards") != c.stale || r.VirtualS > (2*time.Minute).Seconds() {
+		if r.Conclusion.Status != sim.Held || r.Faults == 0 || remarks(r, "moved backwards") != c.stale || r.VirtualS > (2*time.Minute).Seconds() {
 			t.Errorf("%s: after %.0f s: %+v", name, r.VirtualS, r.Conclusion)
 		}
 	}

@@ -81,7 +81,7 @@ func TestAdviceLeadsToTheVerdict(t *testing.T) {
 			}
 			c.hop.Replicas = 1
 			r := run(t, c.hop, sim.Campaign{Replay: &sim.Saved{Schedule: schedule.Schedule{Seed: 1, Faults: []schedule.Fault{fault}}}})
-			got := fmt.Sprint(r.Conclusion.Status, ": ", r.Conclusion.Reason, r.Conclusion.Warnings, props.HoldingLines(r.Conclusion.Holdings))
+			got := fmt.Sprint(r.Conclusion.Status, ": ", r.Conclusion.Reason, r.Conclusion.Warnings, r.Bounds.NotCovered, props.HoldingLines(r.Conclusion.Holdings))
 			if r.Failure != nil {
 				got = r.Failure.Broken[0].Witness
 			}

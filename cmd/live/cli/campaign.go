@@ -88,6 +88,7 @@ type reportLine struct {
 	Report    string       `json:"report,omitempty"`     // the page with the whole result
 	Markdown  string       `json:"markdown,omitempty"`   // the file with the table of a pipeline's hops
 	Warnings  []string     `json:"warnings,omitempty"`
+	Remarks   []string     `json:"remarks,omitempty"`
 	// Bounds say how far the test has gone.
 	Bounds cover.Bounds `json:"bounds,omitzero"`
 	// Errors are those that the program meets in runs without faults.
@@ -120,7 +121,7 @@ func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) repo
 	end := out.Conclusion
 	l := reportLine{
 		Kind: kind, Version: release.Number(),
-		Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Answers: end.Answers, Bounds: out.Bounds,
+		Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Remarks: end.Remarks, Answers: end.Answers, Bounds: out.Bounds,
 		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved, Errors: end.Errors, Interrupted: out.Interrupted,
 	}
 	if out.Failure == nil && out.Table.IsShortened() {

@@ -65,7 +65,7 @@ func TestExecWindows(t *testing.T) {
 			onlyInMore(t)
 			t.Parallel()
 			l, stderr, status := runExec(t, consumerThat(t, "windows "+how), "--kills", "3", "--records", "16")
-			if status != want || l.Kills == 0 || !strings.Contains(fmt.Sprint(l.Warnings), "writes when a window ends") {
+			if status != want || l.Kills == 0 || !strings.Contains(fmt.Sprint(l.Warnings, l.Bounds.Differs), "writes when a window ends") {
 				t.Errorf("status %d, %+v, %s", status, l, stderr)
 			}
 		})

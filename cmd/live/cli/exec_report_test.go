@@ -52,7 +52,7 @@ func TestExecNewGroup(t *testing.T) {
 		t.Run(start, func(t *testing.T) {
 			t.Parallel()
 			l, stderr, status := runExec(t, consumerThat(t, "habits "+os.DevNull+" "+start), "--new-group", "--kills", "1")
-			if status != want || l.Runs != 1 || warnsBeyondFewRuns(l) {
+			if status != want || l.Runs != 1 || hasGaps(l) {
 				t.Fatalf("status %d, %+v, %s", status, l, stderr)
 			}
 			if want == exit.Broken {

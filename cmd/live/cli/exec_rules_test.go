@@ -76,7 +76,7 @@ func TestExecRulesSee(t *testing.T) {
 		t.Run(program, func(t *testing.T) {
 			t.Parallel()
 			l, stderr, status := runExec(t, consumerThat(t, program), append(flags, counts("input", "", 10))...)
-			if status != 0 || len(l.Answers) < 2 || warnsBeyondFewRuns(l) {
+			if status != 0 || len(l.Answers) < 2 || hasGaps(l) {
 				t.Fatalf("status %d, %+v, %s", status, l, stderr)
 			}
 			for _, a := range l.Answers {

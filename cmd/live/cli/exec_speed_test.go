@@ -77,7 +77,7 @@ func TestFailureRepeatsOnTheRealClock(t *testing.T) {
 	for kind, want := range map[string]int{"topic${FAKETIME:+-late}": 0, "topic-late": exit.Broken} {
 		command := append([]string{"sh", "-c", `exec "$0" "$1" ` + kind}, consumerThat(t, "")...)
 		l, stderr, status := runExec(t, command, "--records", "6", "--fast-clock", "--schedule", plan)
-		if status != want || strings.Contains(strings.Join(l.Warnings, " "), "faster clock") != (want == 0) {
+		if status != want || strings.Contains(strings.Join(l.Remarks, " "), "faster clock") != (want == 0) {
 			t.Errorf("%s: status %d, %+v %s", kind, status, l, stderr)
 		}
 	}

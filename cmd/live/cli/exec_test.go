@@ -341,9 +341,7 @@ func TestExecNothing(t *testing.T) {
 	}
 }
 
-// warnsBeyondFewRuns reports whether a test with --kills has another warning than that a write has met no refusal in so few runs.
-func warnsBeyondFewRuns(l execLine) bool {
-	return slices.ContainsFunc(l.Warnings, func(warning string) bool {
-		return !strings.HasPrefix(warning, "no refusal has met") || !strings.HasSuffix(warning, "because the test had too few runs")
-	})
+// hasGaps reports whether a test names something that it has not covered.
+func hasGaps(l execLine) bool {
+	return len(l.Warnings)+len(l.Bounds.NotCovered) > 0
 }

@@ -45,7 +45,7 @@ func TestExecWorkers(t *testing.T) {
 	t.Run("is killed", func(t *testing.T) {
 		effort.WholeOnly(t)
 		l, stderr, status := run(t, t.TempDir(), `test -z "$worker" || kill -9 $worker`)
-		if status != 0 || l.Runs != 4 || warnsBeyondFewRuns(l) || !strings.Contains(stderr, failed) {
+		if status != 0 || l.Runs != 4 || hasGaps(l) || !strings.Contains(stderr, failed) {
 			t.Fail()
 		}
 	})

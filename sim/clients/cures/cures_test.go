@@ -73,7 +73,7 @@ func replay(t *testing.T, file string, run func(context.Context) error) *sim.Rep
 		t.Fatal(err)
 	}
 	if r.Missed > 0 {
-		t.Errorf("a fault did not strike: %q", r.Conclusion.Warnings)
+		t.Errorf("a fault did not strike: %q %q", r.Conclusion.Warnings, r.Bounds.NotCovered)
 	}
 	return r
 }

@@ -132,7 +132,7 @@ func TestPauseOutlastsLongSession(t *testing.T) {
 		}
 		r := campaignOf(t, hopOfParcels(EachParcel((*Job).Label, kgo.SessionTimeout(4*time.Minute)), without...), sim.Campaign{Seed: 1, Part: sim.TableOnly})
 		const warning = `untested cells, because no other replica took over during the pause: "paused" at Produce labels`
-		if strings.Contains(fmt.Sprint(r.Conclusion.Warnings), warning) == evicts {
+		if strings.Contains(fmt.Sprint(r.Conclusion.Warnings, r.Bounds.NotCovered), warning) == evicts {
 			t.Errorf("with evict: %v\n%s%q", evicts, r.Table, r.Conclusion.Warnings)
 		}
 	}
@@ -178,7 +178,7 @@ func TestGapAtDeadLetter(t *testing.T) {
 			t.Fatal(err)
 		}
 		end := r.Conclusion
-		warns := strings.Contains(fmt.Sprint(end.Warnings), `"refused" at Produce parcels-dlq`)
+		warns := strings.Contains(fmt.Sprint(end.Warnings, r.Bounds.NotCovered), `"refused" at Produce parcels-dlq`)
 		if end.Status != c.want || warns != c.warns || strings.Contains(end.Reason, "--without '"+accepted+"'") != (c.want == sim.NotTested) {
 			t.Errorf("%+v: %s %s %q\n%s", c, end.Status, end.Reason, end.Warnings, r.Table)
 		}

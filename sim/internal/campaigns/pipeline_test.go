@@ -203,8 +203,8 @@ func TestPipelineSilentProgram(t *testing.T) {
 	billing, silent := stage("billing", "orders", sends("paid"), commits), stage("mailing", "paid", commits)
 	report := pipelineReport(t, sim.Hop{Pipeline: []sim.Program{billing, silent}}, "crash")
 	const rows = "| mailing | topic paid |  | unknown | it writes nothing that can be judged |\n| end to end | topic orders | topic paid | at least once |"
-	if text := report.Table.Flow.Markdown(); !strings.Contains(text, rows) || !strings.Contains(fmt.Sprint(report.Conclusion.Warnings), "mailing") {
-		t.Error(text, report.Conclusion.Warnings)
+	if text := report.Table.Flow.Markdown(); !strings.Contains(text, rows) || !strings.Contains(fmt.Sprint(report.Bounds.NotCovered), "mailing") {
+		t.Error(text, report.Bounds.NotCovered)
 	}
 	if _, err := (sim.Hop{Pipeline: []sim.Program{billing, claiming(silent, sim.AtLeastOnce)}}).World(t); !errors.Is(err, sim.ErrNotTested) {
 		t.Errorf("with a claim: %v", err)

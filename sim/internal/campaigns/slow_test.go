@@ -247,7 +247,7 @@ func TestWriteThatNoFaultHasMetDoesNotHold(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if end := r.Conclusion; end.Status != sim.NotTested || !strings.Contains(end.Reason, "has met the write put orders/") {
+	if end := r.Conclusion; end.Status != sim.NotTested || !strings.Contains(end.Reason, "never struck the write put orders/") {
 		t.Error(AsJSON(end))
 	}
 }

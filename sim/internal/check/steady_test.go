@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim/internal/campaign"
-	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/internal/hop"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
@@ -43,7 +42,7 @@ func TestSettingsComeBack(t *testing.T) {
 	back("Check")
 	Explore(t, w, 1, withSchedules(2))
 	back("Explore")
-	Hop(t, hop.Hop{Settings: hop.Settings{Run: Bill, Replicas: 1, Claims: []claims.Claim{claims.InOrder}}}, withSchedules(effort.Pick(5, 0)))
+	Hop(t, hop.Hop{Settings: hop.Settings{Run: billEvery(1), Replicas: 1}}, withSchedules(effort.Pick(5, 0)))
 	back("CheckHop")
 	t.Run("Run", func(t *testing.T) {
 		if _, err := simulate.Run(t, w, schedule.Schedule{World: w.Name}); err != nil {

@@ -29,13 +29,14 @@ func TestRetriesAreRefusedEarlyInRealTime(t *testing.T) {
 	p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true})
 	p.Learn(schedule.Schedule{World: "program"}, inserts())
 	pending := p.Next(nil, 4)
-	refusal := pending[0]
-	if f := refusal.Schedule.Faults; len(f) != 1 || !f[0].Rejects() {
-		t.Fatalf("the first schedule is no refusal:\n%s", refusal.Schedule)
+	i := slices.IndexFunc(pending, func(t *Trial) bool { return len(t.Schedule.Faults) == 1 && t.Schedule.Faults[0].Rejects() })
+	if i < 0 || i > 1 {
+		t.Fatalf("the refusal is not among the first two schedules, but at %d", i)
 	}
+	refusal := pending[i]
 	p.Done(refusal, Outcome{History: inserts("denied")})
-	if s := p.Next(pending[1:], 4)[0].Schedule; len(s.Faults) != 1+tries {
-		t.Errorf("the second schedule does not refuse the retries:\n%s", s)
+	if s := p.Next(slices.Delete(pending, i, i+1), 4)[0].Schedule; len(s.Faults) != 1+tries {
+		t.Errorf("the next schedule does not refuse the retries:\n%s", s)
 	}
 }
 

@@ -40,7 +40,7 @@ func TestListOfExamplesEndsInFlood(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !slices.ContainsFunc(report.Conclusion.Warnings, func(w string) bool { return strings.HasPrefix(w, "a flood has only 100 records") }) {
-		t.Errorf("warnings: %q", report.Conclusion.Warnings)
+	if !slices.ContainsFunc(report.Bounds.Differs, func(w string) bool { return strings.HasPrefix(w, "a flood has only 100 records") }) {
+		t.Errorf("differs: %q", report.Bounds.Differs)
 	}
 }

@@ -68,7 +68,7 @@ func TestSavedSchedulesChangeNoDraw(t *testing.T) {
 	}
 }
 
-// TestUnreadIsNotTested has data that cannot be read after a restart. Only one schedule shows that.
+// TestUnreadIsNotTested has data that cannot be read after a restart. One schedule is enough to show that.
 func TestUnreadIsNotTested(t *testing.T) {
 	w := worldOf(t, sim.Hop{Run: Polling(func(j *Job) {
 		body := AsJSON(j.Parcels)
@@ -86,8 +86,9 @@ func TestUnreadIsNotTested(t *testing.T) {
 			t.Errorf("%s: %+v", name, end)
 		}
 	}
-	if end := reportOf(t, sim.Campaign{World: w, Schedules: 1}).Conclusion; end.Status != sim.Held {
-		t.Errorf("without that schedule: %+v", end)
+	calm := savedFault(w, "calm", "delay program/0 life 1 call put 2 by 1s")
+	if end := reportOf(t, sim.Campaign{World: w, Replay: &calm}).Conclusion; end.Status != sim.Held {
+		t.Errorf("without a restart: %+v", end)
 	}
 }
 
@@ -113,7 +114,7 @@ func TestDescribedDoubt(t *testing.T) {
 		if err = errors.Join(err, json.Unmarshal(text, &about)); err != nil {
 			t.Fatal(err)
 		}
-		r, err := sim.Campaign{World: about.World(), Schedules: 1}.RunOn(runner)
+		r, err := sim.Campaign{World: about.World(), Replay: new(savedFault(w, "crash", afterCommit))}.RunOn(runner)
 		if err != nil || r.Conclusion.Status != want || !strings.Contains(r.Conclusion.Reason, doubt) {
 			t.Errorf("doubt %q: %+v, %v", doubt, r, err)
 		}

@@ -65,7 +65,7 @@ func TestInputFromTheFuture(t *testing.T) {
 			if err != nil || r.Conclusion.Status != sim.Held {
 				t.Fatalf("%s: %v, %+v", name, err, r)
 			}
-			verdict, says = tallyOf(w).Answers()[0].Verdict, strings.Join(r.Conclusion.Warnings, "\n")
+			verdict, says = tallyOf(w).Answers()[0].Verdict, strings.Join(r.Bounds.Differs, "\n")
 		}
 		if !strings.Contains(verdict, c.verdict) || !strings.Contains(says, c.says) || c.says == "" && says != "" {
 			t.Errorf("%s: %s\n%s", name, verdict, says)

@@ -45,7 +45,7 @@ func TestWindowsClose(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			effort.WholeOnly(t, "an_hour")
 			r := windowReport(t, windowed(c.Program))
-			if said := strings.Join(r.Conclusion.Warnings, "\n"); r.Conclusion.Status != sim.Held || !strings.Contains(said, c.says) {
+			if said := strings.Join(r.Bounds.Differs, "\n"); r.Conclusion.Status != sim.Held || !strings.Contains(said, c.says) {
 				t.Errorf("the correct program: %+v, %+v", r.Conclusion, r.Failure)
 			}
 			c.Forgets = true

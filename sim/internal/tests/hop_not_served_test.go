@@ -43,7 +43,7 @@ func TestNotServedAfterFault(t *testing.T) {
 			t.Fatal(err)
 		}
 		end := r.Conclusion
-		if end.Status != want || r.Failure != nil || !strings.Contains(end.Reason+strings.Join(end.Warnings, ""), limit) {
+		if end.Status != want || r.Failure != nil || !strings.Contains(end.Reason+strings.Join(r.Bounds.NotCovered, ""), limit) {
 			t.Errorf("want %s, got %+v", want, end)
 		}
 	}

@@ -168,8 +168,8 @@ func wantVerdict(t *testing.T, res *sim.Result, breaks, says string) {
 			t.Fatalf("broke %q, want %q with %q: %v", names, breaks, says, res.Broken)
 		}
 	}
-	if why := sim.Undecided(saved); breaks == "" && why != "" {
-		t.Error(why)
+	if why := sim.Undecided(saved); breaks == "" && (why != "") != (sim.QuestionsIn(saved) != nil) {
+		t.Errorf("undecided: %q, with the questions %v", why, sim.QuestionsIn(saved))
 	}
 }
 

@@ -100,11 +100,13 @@ func TestOnlyTheLookForLaterWorkMayBePostponed(t *testing.T) {
 2 1s world/0 life 1 request Produce 1 [orders/0 {id=a}]
 3 1s world/0 life 1 reply Produce 1 done of=2 [orders/0 @0 {@0 id=a}]
 4 1s p/0 life 1 request Produce 1 [invoices/0 {id=a}]
-5 21s world/0 life 1 request Produce 2 [orders/0 {id=b}]
-6 21s world/0 life 1 reply Produce 2 done of=5 [orders/0 @1 {@1 id=b}]
-7 21s p/0 life 1 request Produce 2 [invoices/0 {id=b}]
-8 22s p/0 life 1 request OffsetCommit 1 group=g [orders/0 @2]
-9 22s p/0 life 1 reply OffsetCommit 1 done of=8 group=g [orders/0 @2]
+5 2s p/0 life 1 request OffsetCommit 1 group=g [orders/0 @1]
+6 2s p/0 life 1 reply OffsetCommit 1 done of=5 group=g [orders/0 @1]
+7 21s world/0 life 1 request Produce 2 [orders/0 {id=b}]
+8 21s world/0 life 1 reply Produce 2 done of=7 [orders/0 @1 {@1 id=b}]
+9 21s p/0 life 1 request Produce 2 [invoices/0 {id=b}]
+10 22s p/0 life 1 request OffsetCommit 2 group=g [orders/0 @2]
+11 22s p/0 life 1 reply OffsetCommit 2 done of=10 group=g [orders/0 @2]
 `
 	_, err := Find(Program{Topic: "orders", FirstRun: runWith(t, "2s"+write), Play: func(p *Probe) (*model.History, error) {
 		run := proptest.History(t, done)
@@ -118,7 +120,7 @@ func TestOnlyTheLookForLaterWorkMayBePostponed(t *testing.T) {
 			t.Errorf("it only looks: %v, and is over after an hour: %v", onlyLooks, p.IsOver(time.Hour))
 		}
 		for last, want := range map[string]bool{"[archive/0 {id=a}]": true, "[metrics/0 {}]": false, "[invoices/0 {id=a}]": false} {
-			if got := p.ShowsLaterWork(proptest.History(t, done+"10 600s p/0 life 1 request Produce 3 "+last+"\n")); got != want {
+			if got := p.ShowsLaterWork(proptest.History(t, done+"12 600s p/0 life 1 request Produce 3 "+last+"\n")); got != want {
 				t.Errorf("%s after 10 minutes is later work: %v", last, got)
 			}
 		}

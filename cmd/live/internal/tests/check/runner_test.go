@@ -23,7 +23,7 @@ out=$4 held='"verdict":"held","runs":1,"answers":[{"claim":"at least once","verd
 case ${!#} in
 edits) touch "$REPOSITORY/new" ;;&
 holds | edits) echo "{$held}" ;;
-misses) echo "{$held,\"warnings\":[\"this fault did not strike\"]}" ;;
+misses) echo "{$held,\"bounds\":{\"not_covered\":[\"this fault did not strike\"]}}" ;;
 loses) printf '` + killed + `' >"$out/schedule"; echo "{\"runs\":1,\"broken\":[\"at least once\"],\"file\":\"$out/history\"}"; exit 1 ;;
 loses-anyway) echo '{"runs":0,"broken":["at least once"]}'; exit 1 ;;
 *) echo "no such program" >&2; exit 3 ;;

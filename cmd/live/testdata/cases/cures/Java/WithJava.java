@@ -32,6 +32,7 @@ class WithJava {
     boolean batches = mistake.equals("no flush at shutdown");
     var config = new HashMap<String, Object>(Map.of(
         "bootstrap.servers", System.getenv("KAFKA_BOOTSTRAP_SERVERS"), "client.id", "billing", "group.id", "billing",
+        "auto.offset.reset", "earliest",
         "max.poll.records", 1, "enable.auto.commit", !(batches || handsOver && cured),
         "acks", mistake.equals("weak acks") && !cured ? "1" : "all", "linger.ms", batches ? 60000 : 5));
     var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());

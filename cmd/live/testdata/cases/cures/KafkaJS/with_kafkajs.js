@@ -24,7 +24,7 @@ async function eachBatch({ batch, resolveOffset, isRunning }) {
 
 async function main() {
   await Promise.all([producer.connect(), consumer.connect()])
-  await consumer.subscribe({ topic: 'orders' })
+  await consumer.subscribe({ topic: 'orders', fromBeginning: true })
   if (mistake !== 'no flush at shutdown') return consumer.run({ eachMessage })
   process.on('SIGTERM', () => consumer.disconnect().then(() => process.exit()))
   await consumer.run({ eachBatch, eachBatchAutoResolve: !cured })

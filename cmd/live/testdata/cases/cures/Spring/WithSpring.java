@@ -36,7 +36,7 @@ class WithSpring {
     return insists ? new DefaultErrorHandler(new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS)) : new DefaultErrorHandler();
   }
 
-  @KafkaListener(topics = "orders", groupId = "billing")
+  @KafkaListener(topics = "orders", groupId = "billing", properties = "auto.offset.reset=earliest")
   public void bill(String order) throws Exception {
     var work = !mistake.equals("commits first") ? template.send("invoices", order) : worker.submit(() -> {
       Thread.sleep(500);

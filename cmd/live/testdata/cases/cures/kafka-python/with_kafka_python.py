@@ -12,7 +12,8 @@ mistake, cured = sys.argv[1], sys.argv[2] == "cured"
 hands_over, batches = mistake == "commits first", mistake == "no flush at shutdown"
 common = {"bootstrap_servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "client_id": "billing"}
 producer = KafkaProducer(acks=1 if mistake == "weak acks" and not cured else "all", linger_ms=60000 if batches else 0, **common)
-consumer = KafkaConsumer("orders", group_id="billing", enable_auto_commit=not (batches or hands_over and cured), **common)
+consumer = KafkaConsumer("orders", group_id="billing", auto_offset_reset="earliest",
+                         enable_auto_commit=not (batches or hands_over and cured), **common)
 worker, stopping = ThreadPoolExecutor(1), threading.Event()
 signal.signal(signal.SIGTERM, lambda *_: stopping.set())
 

@@ -12,7 +12,8 @@ batches, hurries = mistake == "no flush at shutdown", mistake == "does not wait 
 stores = cured and not batches
 common = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "client.id": "billing"}
 producer = Producer({"linger.ms": 60000 if batches else 5, **common})
-consumer = Consumer({"group.id": "billing", "enable.auto.commit": not batches, "enable.auto.offset.store": not stores, **common})
+consumer = Consumer({"group.id": "billing", "auto.offset.reset": "earliest",
+                     "enable.auto.commit": not batches, "enable.auto.offset.store": not stores, **common})
 consumer.subscribe(["orders"])
 stopping = threading.Event()
 signal.signal(signal.SIGTERM, lambda *_: stopping.set())

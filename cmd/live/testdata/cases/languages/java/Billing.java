@@ -18,7 +18,8 @@ class Billing {
   public static void main(String[] args) throws Exception {
     boolean before = args[0].equals("before");
     var config = new HashMap<String, Object>(Map.of(
-        "bootstrap.servers", System.getenv("KAFKA_BOOTSTRAP_SERVERS"), "group.id", "billing", "enable.auto.commit", "false"));
+        "bootstrap.servers", System.getenv("KAFKA_BOOTSTRAP_SERVERS"), "group.id", "billing", "enable.auto.commit", "false",
+        "auto.offset.reset", "earliest"));
     if (System.getenv("KAFKA_JAAS") != null) {
       config.putAll(Map.of(
           "security.protocol", "SASL_SSL", "sasl.mechanism", "SCRAM-SHA-256", "sasl.jaas.config", System.getenv("KAFKA_JAAS")));

@@ -11,7 +11,7 @@ const consumer = new Kafka({
 
 async function main() {
   await consumer.connect()
-  await consumer.subscribe({ topic: 'orders' })
+  await consumer.subscribe({ topic: 'orders', fromBeginning: true })
   await consumer.run({
     autoCommit: false,
     eachMessage: async ({ topic, partition, message }) => {

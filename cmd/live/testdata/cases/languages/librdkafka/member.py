@@ -12,7 +12,8 @@ def delivered(error: KafkaError | None, _: Message) -> None:
 
 def main(topic: str, commits: str) -> None:
     at = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
-    consumer = Consumer({**at, "group.id": "copy", "group.protocol": "consumer", "enable.auto.commit": False})
+    consumer = Consumer({**at, "group.id": "copy", "auto.offset.reset": "earliest",
+                         "group.protocol": "consumer", "enable.auto.commit": False})
     producer = Producer(at)
     consumer.subscribe([topic])
     while True:

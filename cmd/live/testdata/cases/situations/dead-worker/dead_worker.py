@@ -10,7 +10,8 @@ WRONG = sys.argv[1] == "wrong"
 
 
 def work():
-    consumer = Consumer({"bootstrap.servers": "localhost:9092", "group.id": "metrics", "enable.auto.offset.store": False})
+    consumer = Consumer({"bootstrap.servers": "localhost:9092", "group.id": "metrics", "auto.offset.reset": "earliest",
+                         "enable.auto.offset.store": False})
     if WRONG:
         consumer.list_topics(timeout=10)
     try:

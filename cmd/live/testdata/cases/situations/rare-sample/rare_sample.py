@@ -7,7 +7,8 @@ from confluent_kafka import Consumer, Producer
 
 WRONG = sys.argv[1] == "wrong"
 producer = Producer({"bootstrap.servers": "localhost:9092"})
-consumer = Consumer({"bootstrap.servers": "localhost:9092", "group.id": "billing", "enable.auto.commit": False})
+consumer = Consumer({"bootstrap.servers": "localhost:9092", "group.id": "billing", "auto.offset.reset": "earliest",
+                     "enable.auto.commit": False})
 consumer.subscribe(["orders"])
 
 

@@ -7,7 +7,8 @@ import requests
 from confluent_kafka import Consumer
 
 WRONG = sys.argv[1] == "wrong"
-consumer = Consumer({"bootstrap.servers": "localhost:9092", "group.id": "metrics", "group.protocol": "consumer",
+consumer = Consumer({"bootstrap.servers": "localhost:9092", "group.id": "metrics", "auto.offset.reset": "earliest",
+                     "group.protocol": "consumer",
                      "enable.auto.commit": False})
 buffer: list[bytes] = []
 
