@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -102,12 +101,11 @@ func startAtEnd(servers string) error {
 	return err
 }
 
-func TestExecWarnsOfStartAtEndWithoutCommits(t *testing.T) {
+func TestExecStartAtEndWithoutCommits(t *testing.T) {
 	effort.WholeOnly(t)
 	t.Parallel()
-	l, stderr, status := runExec(t, consumerThat(t, "latest"), "--records=4", withFault(t, "crash program/0 life 1 after request Produce 2"))
-	if status != 0 {
-		t.Errorf("status %d: %s", status, stderr)
+	l, stderr, status := runExec(t, consumerThat(t, "latest"), "--records=4", "--kills=1")
+	if status != exit.Broken || l.Story.Cause.Name != "starts at the end" {
+		t.Errorf("status %d, %+v: %s", status, l, stderr)
 	}
-	wantAll(t, fmt.Sprint(l.Warnings), "The test gave it offset 0")
 }

@@ -28,16 +28,16 @@ func textOf(t *testing.T, path string) string {
 	return string(b)
 }
 
-// TestExecReport wants the table in each place. The program starts at the end, which by default is only a warning.
+// TestExecReport wants the table in each place. The program starts at the end, and that risk is accepted.
 func TestExecReport(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("GITHUB_STEP_SUMMARY", filepath.Join(dir, "summary"))
-	out, stderr, status := runHere(t, append([]string{"exec", "--out", dir, "--records", "10", "--kills", "1", "--without", "leader", "--"},
+	out, stderr, status := runHere(t, append([]string{"exec", "--out", dir, "--records", "10", "--kills", "1", "--without", "leader,new-group", "--"},
 		consumerThat(t, "habits "+os.DevNull+" latest")...)...)
 	if status != 0 {
 		t.Fatalf("status %d, %s%s", status, out, stderr)
 	}
-	shown := []string{"Produce invoices", "twice", "not tried", "not complete", "left out: leader", "warning: a new group", "--new-group", "at least once: held in 1 run ("}
+	shown := []string{"Produce invoices", "twice", "not tried", "not complete", "left out: leader, new-group", "at least once: held in "}
 	wantAll(t, out, shown...)
 	for _, file := range []string{"summary", "table.html", "report.html", "details.log"} {
 		wantAll(t, textOf(t, filepath.Join(dir, file)), append(shown, "acks=all, idempotent, read_uncommitted, starts at the end", "risks: leader")...)
@@ -51,14 +51,13 @@ func TestExecNewGroup(t *testing.T) {
 	for start, want := range map[string]int{"latest": exit.Broken, "earliest": 0} {
 		t.Run(start, func(t *testing.T) {
 			t.Parallel()
-			l, stderr, status := runExec(t, consumerThat(t, "habits "+os.DevNull+" "+start), "--new-group", "--kills", "1")
-			if status != want || l.Runs != 1 || hasGaps(l) {
+			l, stderr, status := runExec(t, consumerThat(t, "habits "+os.DevNull+" "+start), "--kills", "1")
+			if status != want || hasGaps(l) {
 				t.Fatalf("status %d, %+v, %s", status, l, stderr)
 			}
 			if want == exit.Broken {
-				wantAll(t, l.Table.Cell("Produce invoices", "killed").Verdict, "LOST")
-				wantAll(t, textOf(t, l.Page), "What was tried", ">LOST<")
-				wantAll(t, l.Again, "--new-group")
+				wantAll(t, textOf(t, l.Page), "What was tried", ">LOST<", "starts at the end")
+				wantAll(t, textOf(t, filepath.Join(filepath.Dir(l.File), "schedule")), "input new-group")
 			}
 		})
 	}
@@ -69,8 +68,8 @@ func TestExecNewGroupStartsLate(t *testing.T) {
 	effort.WholeOnly(t)
 	t.Parallel()
 	const fault = `down program/0 life 1 at request ApiVersions 1 among "ApiVersions (start)" for 180s hangs`
-	late := savedAs(t, "schedule", "version 6\nworld program\nseed 1\n"+fault+"\n")
-	out, status := execApart(t, consumerThat(t, "habits "+os.DevNull+" latest"), "--new-group", "--records", "10", "--schedule", late)
+	late := savedAs(t, "schedule", "version 10\nworld program\nseed 1\ninput new-group\n"+fault+"\nend\n")
+	out, status := execApart(t, consumerThat(t, "habits "+os.DevNull+" latest"), "--records", "10", "--schedule", late)
 	if status != 0 || !strings.Contains(out, "at least once: held") {
 		t.Errorf("status %d, %s", status, out)
 	}

@@ -71,7 +71,7 @@ func TestExecFixedPort(t *testing.T) {
 	_ = free.Close()
 	l, stderr, status := runExec(t, consumerThat(t, "habits /dev/null localhost:"+port),
 		"--kafka-port", port, "--replicas", "2", "--records", "10", "--kills", "2")
-	if status != 0 || l.Runs != 2 || l.Kills == 0 || hasGaps(l) {
+	if status != 0 || l.Runs < 2 || l.Kills == 0 || hasGaps(l) {
 		t.Errorf("status %d, %+v, %s", status, l, stderr)
 	}
 }

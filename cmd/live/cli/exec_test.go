@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -312,7 +311,7 @@ func TestExecRight(t *testing.T) {
 			t.Parallel()
 			const kills = 3
 			l, stderr, status := runExec(t, consumerThat(t, how), "--kills", fmt.Sprint(kills), "--replicas", replicas)
-			if status != 0 || l.Verdict != held || l.Runs != kills || l.Kills < kills/2 {
+			if status != 0 || l.Verdict != held || l.Runs < kills || l.Kills < kills/2 {
 				t.Errorf("status %d, %+v, %s", status, l, stderr)
 			}
 		})

@@ -38,14 +38,14 @@ func TestExecWorkers(t *testing.T) {
 	const failed = "a worker process of the test has failed"
 	t.Run("plays runs", func(t *testing.T) {
 		dir := t.TempDir()
-		if l, stderr, status := run(t, dir, ":"); status != 0 || l.Runs != 4 || strings.Contains(stderr, failed) || textOf(t, dir+"/workers.log") == "" {
+		if l, stderr, status := run(t, dir, ":"); status != 0 || l.Runs < 4 || strings.Contains(stderr, failed) || textOf(t, dir+"/workers.log") == "" {
 			t.Fail()
 		}
 	})
 	t.Run("is killed", func(t *testing.T) {
 		effort.WholeOnly(t)
 		l, stderr, status := run(t, t.TempDir(), `test -z "$worker" || kill -9 $worker`)
-		if status != 0 || l.Runs != 4 || hasGaps(l) || !strings.Contains(stderr, failed) {
+		if status != 0 || l.Runs < 4 || hasGaps(l) || !strings.Contains(stderr, failed) {
 			t.Fail()
 		}
 	})
@@ -53,7 +53,7 @@ func TestExecWorkers(t *testing.T) {
 		effort.WholeOnly(t)
 		input := savedAs(t, "orders.jsonl", `{"id": "a", "amount": 1}`)
 		l, stderr, status := run(t, t.TempDir(), fmt.Sprintf(`echo '{"id": "a", "amount": 2}' >%q`, input), "--input", input)
-		if status != 0 || l.Runs != 4 || !strings.Contains(stderr, "A file of the test may have changed") {
+		if status != 0 || l.Runs < 4 || !strings.Contains(stderr, "A file of the test may have changed") {
 			t.Fail()
 		}
 	})

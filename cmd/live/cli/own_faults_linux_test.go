@@ -92,7 +92,7 @@ type faultedTest struct {
 	hasStruck bool
 }
 
-// faultedRuns is how many runs with faults each test plans.
+// faultedRuns is how many runs with faults each test makes at least.
 const faultedRuns = 3
 
 func (f *faultedTest) run(t *testing.T) {
@@ -253,7 +253,7 @@ func (f *faultedTest) checkResultsAgree(t *testing.T, status int) {
 	}
 	verdict := map[int]string{0: held, exit.Broken: broken, exit.NotRun: notTested}[status]
 	hasFailed := status == exit.NotRun
-	if l.Verdict != verdict || (l.Failed != "") != hasFailed || status == 0 && l.Runs != faultedRuns {
+	if l.Verdict != verdict || (l.Failed != "") != hasFailed || status == 0 && l.Runs < faultedRuns {
 		t.Errorf("JSON has the verdict %q after %d runs, and the failed part %q", l.Verdict, l.Runs, l.Failed)
 	}
 	junit := textOf(t, f.in("out", "junit.xml"))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 )
@@ -23,20 +24,20 @@ func TestFlagsFor(t *testing.T) {
 	}
 }
 
-// TestExecQuestion wants a question in each report of a test that passes.
+// TestExecQuestion wants a question in each report, and no pass.
 func TestExecQuestion(t *testing.T) {
 	effort.WholeOnly(t)
 	summary, report := filepath.Join(t.TempDir(), "summary"), filepath.Join(t.TempDir(), "junit.xml")
 	t.Setenv("GITHUB_STEP_SUMMARY", summary)
 	t.Setenv("GITHUB_ACTIONS", "true")
 	l, stderr, status := runExec(t, consumerThat(t, "alike logs-after-restart"), append(killedOnce(t), "--records=30", "--junit", report)...)
-	if status != 0 || len(l.Questions) != 1 {
+	if status != exit.Undecided || len(l.Questions) != 1 {
 		t.Fatalf("status %d, %+v, %s", status, l, stderr)
 	}
 	q := l.Questions[0]
 	for _, text := range []string{q.Asks + q.IfYes + q.IfNo, stderr, textOf(t, summary)} {
 		wantAll(t, text, "Is topic logs a dead-letter topic?", "--dead-letters 'topic logs'", "--ignore 'topic logs'")
 	}
-	wantAll(t, stderr, "\n::warning title=")
-	wantAll(t, textOf(t, report), `failures="0" errors="0" skipped="1"`, "<system-out>warning: the verdict is unknown")
+	wantAll(t, stderr, "\n::error ")
+	wantAll(t, textOf(t, report), `errors="1"`, "Is topic logs a dead-letter topic?")
 }

@@ -69,13 +69,19 @@ func (t *Program) FindsLaterWork(ctx context.Context, o campaign.Options, out *c
 	case !clock.Jumps() && t.Hop.Request == "" && o.Replay == nil:
 		omit("too long on the real clock")
 		return false, nil
-	case postponed == nil || out.Interrupted != nil || t.isBeyondRepair(out.Failure) || o.Replay != nil && out.Failure == nil:
+	case postponed == nil || out.Interrupted != nil || t.isBeyondRepair(out.Failure):
+		return false, nil
+	case o.Replay != nil && (out.Failure == nil || len(o.Replay.Faults) > 0): // a schedule without a period plays as for a quick program
 		return false, nil
 	case out.Conclusion.Status == sim.Held && out.Table.IsShortened():
 		omit("only a whole test waits for it")
 		return false, nil
 	}
-	o.Tell("waiting for writes that come up to an hour late")
+	if out.Failure != nil {
+		o.Tell("a run has failed. Waiting for writes that come up to an hour late, and could mend that. Ctrl-C shows the failure now")
+	} else {
+		o.Tell("waiting for writes that come up to an hour late")
+	}
 	postponed.world.Probe().Reset()
 	h, _, err := playProbe(ctx, t.env, postponed.known, postponed.world, false)
 	out.Took = clock.RealSince(t.env.beganAt)
