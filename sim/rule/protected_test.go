@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -54,6 +55,22 @@ func pings(sinks ...sim.Sink) sim.Hop {
 	return h
 }
 
+// logsIn does that once in each process, at its first order.
+func logsIn() sim.Hop {
+	h := shop(nil)
+	h.Servers, h.Sinks = payments(false).Servers, []sim.Sink{{Name: "table *", Role: sim.Ignored}}
+	h.Run = func(ctx context.Context) error {
+		hasToken := false
+		return shop(func(j *job) {
+			if !hasToken {
+				hasToken = j.Request("POST", "/token", "") == http.StatusOK
+			}
+			j.Send("labels", j.key, `{"id":%q}`, j.ID)
+		}).Run(ctx)
+	}
+	return h
+}
+
 func claiming(h sim.Hop, c sim.Claim) sim.Hop {
 	h.Claims = []sim.Claim{c}
 	return h
@@ -81,6 +98,7 @@ func TestProtected(t *testing.T) {
 		"claim-of-none":   {claiming(spreads(), sim.AtMostOnce), nil, "", "", ""},
 		"claim-and-rule":  {claiming(spreads(), sim.AtLeastOnce), file("sums"), "", "", ""},
 		"no-claim-fits":   {pings(), nil, "", "POST api:80/ping", ""},
+		"login":           {logsIn(), nil, "", "", "POST api:80/token"},
 		"ignored":         {pings(sim.Sink{Name: "POST api:80/ping", Role: sim.Ignored}), nil, "", "", ""},
 		"rule-of-rows":    {ships(), hasAll("parcel from parcels"), "", "", ""},
 		"rule-of-values":  {ships(), hasAll("parcel from parcels where state <> 'packed'"), "all", "", ""},
@@ -95,7 +113,7 @@ func TestProtected(t *testing.T) {
 		"blind":      {cache(false), file("cache"), "", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "no-claim-fits", "rule-of-table")
+			effort.WholeOnly(t, "no-claim-fits", "login", "rule-of-table")
 			w := world(t, c.hop, c.rules...)
 			calm := schedule.Schedule{World: w.Name, Seed: 1}
 			report, err := sim.Campaign{World: w, Replay: &sim.Saved{Schedule: calm}}.Run(t)

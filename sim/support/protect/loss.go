@@ -37,7 +37,7 @@ func (t *Test) losses(h *model.History) (all []*loss) {
 		}
 	}
 	for _, l := range all {
-		l.spreads = l.spreads || len(all) > 1 && (l.readBack(h) || l.mayBeMarker(h, writes))
+		l.spreads = l.spreads || len(all) > 1 && (l.readBack(h) || l.mayBeMarker(h, writes) || l.onlySetsUp(h, writes))
 	}
 	return slices.DeleteFunc(all, func(l *loss) bool {
 		results := false

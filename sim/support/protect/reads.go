@@ -71,3 +71,20 @@ func (l *loss) mayBeMarker(h *model.History, writes []faultplan.Write) bool {
 	i := slices.IndexFunc(writes, func(w faultplan.Write) bool { return w.Seq > int64(fetched) })
 	return i >= 0 && writes[i].Row == l.row && (l.first.Op == "putif" || model.DatabaseOf(l.first.Op) != "" && !l.updates)
 }
+
+// onlySetsUp reports whether the writes of the loss prepare a process, as a login or a migration does. Each process makes at most one,
+// and either the first comes before any input, or it is an HTTP request.
+func (l *loss) onlySetsUp(h *model.History, writes []faultplan.Write) bool {
+	hasWritten := make(map[model.Incarnation]bool)
+	for _, w := range writes {
+		if w.Row != l.row {
+			continue
+		}
+		if hasWritten[w.Incarnation()] {
+			return false
+		}
+		hasWritten[w.Incarnation()] = true
+	}
+	isInput := func(e model.Event) bool { return e.Delivers() || e.Kind == model.Note && e.Op == "ask" }
+	return l.first.Op == model.HTTP || !slices.ContainsFunc(h.Events()[:l.first.Seq], isInput)
+}
