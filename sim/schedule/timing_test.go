@@ -17,7 +17,11 @@ func TestTimingIsSaved(t *testing.T) {
 	if s.Period != 5*time.Minute || s.Batch != 1000 || s.Midnight != 90*time.Second || s.String() != text {
 		t.Errorf("got %+v, as text:\n%v", s, s)
 	}
-	for _, bad := range []string{"period", "period soon", "period -5m", "batch 0", "batch many", "midnight 1m 2m", "batch 1\nbatch 2"} {
+	const rare = "world hop\nseed 1\nperiod 31m0s commits\n"
+	if s, err = schedule.Parse(strings.NewReader("version 10\n" + rare + "end\n")); err != nil || !s.OnlyCommits || s.String() != rare {
+		t.Errorf("got %+v, %v", s, err)
+	}
+	for _, bad := range []string{"period 5m writes", "period", "period soon", "period -5m", "batch 0", "batch many", "midnight 1m 2m", "batch 1\nbatch 2"} {
 		if _, err := schedule.Parse(strings.NewReader("world hop\nseed 1\n" + bad + "\n")); err == nil {
 			t.Errorf("%q was accepted", bad)
 		}

@@ -344,3 +344,11 @@ func TestExecNothing(t *testing.T) {
 func hasGaps(l execLine) bool {
 	return len(l.Warnings)+len(l.Bounds.NotCovered) > 0
 }
+
+func TestExecCannotTurnStrictnessOff(t *testing.T) {
+	for flag, want := range map[string]string{"--strict=false": "Every test is strict", "--new-group=false": "--without new-group"} {
+		if _, stderr, status := runHere(t, "exec", flag, "--", "true"); status != exit.Misused || !strings.Contains(stderr, want) {
+			t.Errorf("%s: status %d, %q", flag, status, stderr)
+		}
+	}
+}

@@ -81,6 +81,7 @@ var Programs = map[string]Program{
 
 	"only-outbox":          consumer(inTurn(each(toOutbox), commit)),
 	"relays-late":          withRelay(consumer(inTurn(each(toOutbox), commit))),
+	"rare-relay-loses":     relayedBy(rareRelayTakesFirst, consumer(inTurn(each(toOutbox), commit))),
 	"defers-after-restart": withRelay(consumer(inTurn(inTurn(each(setKey), when(restarted, inTurn(each(toOutbox), logOnly), send)), commit))),
 	"refunds-overtaken":    consumer(inTurn(byPartition(each(inTurn(refundOvertaken, send))), commit)),
 

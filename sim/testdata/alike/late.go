@@ -21,19 +21,27 @@ func toOutbox(b batch) error {
 }
 
 // withRelay adds a goroutine to a program, which sends an invoice for each order in the outbox.
-func withRelay(p Program) Program {
+func withRelay(p Program) Program { return relayedBy(Relay, p) }
+
+func relayedBy(relay func(context.Context) error, p Program) Program {
 	return Program{func(ctx context.Context) error {
 		var relaying sync.WaitGroup
 		defer relaying.Wait()
 		ctx, stop := context.WithCancel(ctx)
 		defer stop()
-		relaying.Go(func() { _ = Relay(ctx) }) // it fails only for wrong options
+		relaying.Go(func() { _ = relay(ctx) }) // it fails only for wrong options
 		return p.Run(ctx)
 	}}
 }
 
 // Relay empties the outbox from time to time. After an error, the next turn tries again.
-func Relay(ctx context.Context) error {
+func Relay(ctx context.Context) error { return relayInTurns(ctx, relayEvery, "SRANDMEMBER") }
+
+// rareRelayTakesFirst removes each order from the outbox before it sends it, every ten minutes.
+func rareRelayTakesFirst(ctx context.Context) error { return relayInTurns(ctx, 10*time.Minute, "SPOP") }
+
+// relayInTurns gets each order by a command of Redis.
+func relayInTurns(ctx context.Context, every time.Duration, command string) error {
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers()), kgo.ProducerLinger(0))
 	if err != nil {
 		return err
@@ -43,18 +51,18 @@ func Relay(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(relayEvery):
+		case <-time.After(every):
 		}
-		for relayOne(ctx, client) == nil {
+		for relayOne(ctx, client, command) == nil {
 		}
 	}
 }
 
-func relayOne(ctx context.Context, client *kgo.Client) error {
+func relayOne(ctx context.Context, client *kgo.Client, command string) error {
 	work, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	b := batch{Client: client, work: work}
-	order, err := b.redis("SRANDMEMBER", "outbox")
+	order, err := b.redis(command, "outbox")
 	if err != nil || order == missing {
 		return cmp.Or(err, errors.New("the outbox is empty"))
 	}
