@@ -137,6 +137,18 @@ func TestFetchDuringWork(t *testing.T) {
 	}
 }
 
+// TestCommitOfAnotherReplica passes a record that this replica never got. In a compacted topic, that record is gone.
+func TestCommitOfAnotherReplica(t *testing.T) {
+	for _, compacted := range []bool{false, true} {
+		h := history("fetch commit insert")
+		h.Events()[1].Proc, h.Events()[2].Proc = "p/1", "p/1"
+		r := crashes.Reader{Delivery: props.Delivery{Topic: "in", Compacted: compacted}, Procs: []string{"p/0", "p/1"}}
+		if got := slices.ContainsFunc(r.Read(h, nil).Spans, func(s crashes.Span) bool { return s.Sure }); got == compacted {
+			t.Errorf("compacted: %v, surely committed too early: %v", compacted, got)
+		}
+	}
+}
+
 // BenchmarkRead has one backlog, in which each record gets a call with its ID and one without.
 func BenchmarkRead(b *testing.B) {
 	for _, records := range []int64{1000, 10000} {

@@ -16,7 +16,7 @@ type record struct {
 	holder      *process
 	sinks       []*sink // by name
 	committed   string  // the fact, or ""
-	parked      bool    // it has a dead letter
+	parked      bool    // it needs no result, as after its dead letter
 	// needs is the last event that gave it a result which it lacked. surely is that for a write with its ID.
 	needs, surely int64
 	life          []stage
@@ -225,7 +225,9 @@ func (rs *records) send(p *process, e *model.Event) {
 	for _, part := range rs.commits[e.Seq] {
 		in := rs.partition(p, part.Topic, part.Partition)
 		for in.upTo = max(in.upTo, part.Offset); in.committed < len(in.records) && in.records[in.committed].offset < in.upTo; in.committed++ {
-			in.records[in.committed].committed, rs.changed = "committed", append(rs.changed, in.records[in.committed])
+			r := in.records[in.committed]
+			r.committed, rs.changed = "committed", append(rs.changed, r)
+			r.parked = r.parked || rs.Delivery.Compacted && r.holder != p // compaction has removed it before p could get it
 		}
 	}
 }
