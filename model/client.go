@@ -34,6 +34,9 @@ const CredentialsSetting = "credentials;"
 // HasRefusalSetting ends the Setting of an HTTP response if the test knows how the service would refuse that request.
 const HasRefusalSetting = ";has-refusal"
 
+// CutOff is the Err of an HTTP response whose connection a fault has ended in the middle of its body.
+const CutOff = "cut-off"
+
 // StatedRefusal is the Err of an HTTP response if a fault has sent that refusal. The Note has its status and body.
 const StatedRefusal = "refused"
 

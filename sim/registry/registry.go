@@ -155,5 +155,5 @@ func (r *Registry) Start(serve.Run) (serve.Instance, error) {
 }
 
 func (server) Accepts(first []byte) bool   { return serve.Recognize("", first).Name == serve.Registry }
-func (s server) Serve(l serve.Link)        { serve.Handle(l.Program, s) }
+func (s server) Serve(l serve.Link)        { serve.SchemasBy(l, s) }
 func (server) End() ([]model.Event, error) { return nil, nil }

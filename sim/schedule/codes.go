@@ -55,12 +55,26 @@ const Unauthorized = "unauthorized"
 // 200. Random schedules do not have it.
 const StatedRefusal = model.StatedRefusal
 
+// CutOff ends the connection in the middle of the body of an HTTP response. Random schedules do not have it.
+const CutOff = model.CutOff
+
 // webErrors are the words that only a call to a web service gets.
 var webErrors = []string{Unauthorized, StatedRefusal}
+
+// callErrors returns all words for the error of a call or a return.
+func callErrors() []string {
+	return slices.Concat(storeErrors, partialErrors, webErrors, []string{TooLong, CutOff})
+}
 
 func refuseError(f Fault) string {
 	if slices.Contains(webErrors, f.Action.Code) && (f.At.Kind != model.Call || f.At.Op != model.HTTP) {
 		return "only a call to a web service gets the error " + f.Action.Code
+	}
+	if f.Action.Code == TooLong && (f.At.Kind != model.Call || model.DatabaseOf(f.At.Op) != model.SQL) {
+		return "only an SQL statement gets the error " + TooLong
+	}
+	if f.Action.Code == CutOff && (f.At.Kind != model.Return || f.At.Op != model.HTTP) {
+		return "only the return of a call to a web service gets the error " + CutOff
 	}
 	if f.Action.Code == ReadOnly && !DemotedRefuses(f.At.Kind, f.At.Op) {
 		return "only a call that writes to a database gets the error " + ReadOnly

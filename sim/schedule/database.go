@@ -64,5 +64,5 @@ func (f Fault) didAtDatabase() string {
 var sqlErrors = map[string]string{
 	"throttled": "statement cancelled", "internal": "no space left", "conflict": "conflict with another transaction",
 	"precondition": "lock not available", "denied": "permission denied", "invalid": "new row violates check constraint",
-	"deadlock": "deadlock detected",
+	"deadlock": "deadlock detected", TooLong: "value too long",
 }

@@ -16,7 +16,7 @@ func TestRows(t *testing.T) {
 		taken[v.Do], newest = v.Name, max(newest, v.since)
 		known := strings.FieldsFunc(v.Usage, func(r rune) bool { return r == ' ' || r == '|' })
 		if slices.Contains(known, "CODE") {
-			known = slices.Concat(storeErrors, partialErrors, kafkaErrors, webErrors)
+			known = slices.Concat(callErrors(), kafkaErrors)
 		}
 		for name, w := range v.words {
 			if newest = max(newest, w.since); !slices.Contains(known, name) {

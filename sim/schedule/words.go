@@ -174,7 +174,7 @@ func (w *reader) duration() time.Duration {
 func (w *reader) code(p Point) string {
 	what, names, some := "a Kafka error name", KafkaErrors(), defaultCodes(p.Kind, p.Op)
 	if ofStore(p.Kind) {
-		what, names, some = "a store error word", slices.Concat(storeErrors, partialErrors, webErrors), storeErrors
+		what, names, some = "a store error word", callErrors(), storeErrors
 	}
 	if len(some) == 0 {
 		some = defaultCodes(p.Kind, "Produce")

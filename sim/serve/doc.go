@@ -3,6 +3,6 @@
 //
 // This package is not for users of Hopcheck.
 //
-// A protocol is a function that takes a [Link]: http.go, relay.go. protocols.go recognizes them. A server that needs other
+// A protocol is a function that takes a [Link]: http.go, schemas.go, relay.go. protocols.go recognizes them. A server that needs other
 // libraries is a [Service], in a package of its own.
 package serve

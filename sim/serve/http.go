@@ -28,7 +28,10 @@ import (
 const mostUnread = 256 << 10
 
 // HTTP serves a link to a web service. Each request is a call with the Op [model.HTTP].
-func HTTP(l Link) {
+func HTTP(l Link) { l.forward(l.request) }
+
+// forward lets a function pass each request of the program on to the server.
+func (l Link) forward(pass func(*http.Request, sender) (*http.Response, error)) {
 	server, err := l.Dial()
 	if err != nil {
 		return // the program sees that its connection ends
@@ -36,7 +39,7 @@ func HTTP(l Link) {
 	defer server.Close()
 	responses := bufio.NewReader(server)
 	exchange(l.Program, func(req *http.Request) (*http.Response, error) {
-		return l.request(req, func(size int) (*http.Response, error) {
+		return pass(req, func(size int) (*http.Response, error) {
 			if size >= mostUnread {
 				go func() { _ = req.Write(server) }() // it fails if the server has answered early
 			} else if err := req.Write(server); err != nil {
@@ -126,11 +129,10 @@ func (send sender) whole(e *model.Event, size int) (*http.Response, []byte, erro
 
 // request passes one HTTP request through the boundary, and returns the response that the program gets.
 func (l Link) request(req *http.Request, send sender) (*http.Response, error) {
-	body, err := io.ReadAll(req.Body)
+	body, err := bodyOf(req)
 	if err != nil {
 		return nil, err
 	}
-	req.Body = io.NopCloser(bytes.NewReader(body))
 	answer, items := make(chan *http.Response, 1), bulkOf(l.Rows, req, body)
 	call := tap.Call{
 		Event:     describeRequest(l.Rows, cmp.Or(l.Address, req.Host), req, body),
@@ -158,9 +160,24 @@ func (l Link) request(req *http.Request, send sender) (*http.Response, error) {
 			return err
 		}
 	}
-	err = l.Call(context.Background(), call)
-	var refused *tap.Refused
-	if errors.As(err, &refused) { // a fault has answered, not the server
+	return l.respond(req, call, answer)
+}
+
+// bodyOf reads the body of a request, and lets it be read once more.
+func bodyOf(req *http.Request) ([]byte, error) {
+	body, err := io.ReadAll(req.Body)
+	req.Body = io.NopCloser(bytes.NewReader(body))
+	return body, err
+}
+
+// respond makes a call, and returns the response that the program gets. answer has that of the server, if the call reaches it.
+func (l Link) respond(req *http.Request, call tap.Call, answer <-chan *http.Response) (*http.Response, error) {
+	err := l.Call(context.Background(), call)
+	refused, isRefused := errors.AsType[*tap.Refused](err)
+	if isRefused && refused.Code == model.CutOff {
+		return cutOff(<-answer)
+	}
+	if isRefused { // a fault has answered, not the server
 		resp := &http.Response{StatusCode: refused.Status(), ProtoMajor: 1, ProtoMinor: 1, Request: req, Body: http.NoBody}
 		if resp.StatusCode == http.StatusUnauthorized { // some clients log in again only with this
 			resp.Header = http.Header{"Www-Authenticate": {`Bearer error="invalid_token"`}}
@@ -171,6 +188,19 @@ func (l Link) request(req *http.Request, send sender) (*http.Response, error) {
 		return nil, err
 	}
 	return <-answer, nil
+}
+
+// cutOff returns a response with the first half of its body. Writing it fails, so the connection ends. resp may be nil.
+func cutOff(resp *http.Response) (*http.Response, error) {
+	if resp == nil {
+		return nil, tap.ErrLost
+	}
+	body, _ := io.ReadAll(resp.Body) // it is in memory
+	if len(body) == 0 {
+		return nil, tap.ErrLost
+	}
+	resp.Body, resp.ContentLength, resp.TransferEncoding = io.NopCloser(bytes.NewReader(body[:len(body)/2])), int64(len(body)), nil
+	return resp, nil
 }
 
 // shownKey returns an idempotency key for a report. What looks like a token is hidden, as in the path of a URL.

@@ -134,10 +134,15 @@ func (t target) firstOfAll() bool {
 	return i >= 0 && t.steps[i].kind == t.kind
 }
 
-// expectsNoDuplicateKey reports whether the request is an INSERT on the usual path, and each INSERT of the run has ON CONFLICT or ON
-// DUPLICATE KEY. Drivers have one class of error for all constraints, which another program may rightly take for a duplicate.
-func (t target) expectsNoDuplicateKey() bool {
-	return t.Op == model.SQL+"insert" && t.stake >= withInput && len(t.strikes) == 0 && !t.rivals(func(s *step) bool {
+// mayViolateConstraint reports whether the request is an INSERT on the usual path, which no correct program takes for a duplicate if it
+// violates a constraint. Drivers have one class of error for all constraints. So its table must have other ones than unique keys, or
+// each INSERT of the run must have ON CONFLICT or ON DUPLICATE KEY.
+func (t target) mayViolateConstraint() bool {
+	if t.Op != model.SQL+"insert" || t.stake < withInput || len(t.strikes) > 0 {
+		return false
+	}
+	isChecked := func(e model.Event) bool { return e.Op == model.RowVersion && e.Sink == t.Sink && tables.IsChecked(&e) }
+	return slices.ContainsFunc(t.events, isChecked) || !t.rivals(func(s *step) bool {
 		text := strings.ToLower(s.Key)
 		return !strings.Contains(text, "on conflict") && !strings.Contains(text, "on duplicate key")
 	})

@@ -15,6 +15,7 @@ func inserts(errs ...string) *model.History {
 	h := new(model.History)
 	for i, err := range append(errs, "") {
 		e := model.Event{Proc: "program/0", Life: 1, Kind: model.Call, Op: model.SQL + "insert", Key: "insert into invoices", Nth: i + 1}
+		e.Parts = []model.Part{{Records: []model.Record{{ID: "a"}}}}
 		if err != "" {
 			e.Outcome = model.NotDone
 		}

@@ -208,6 +208,7 @@ var recipes = []recipe{
 		column: down, level: single, of: writes | reads, faults: "down $me at $event for $time closed-port",
 		lasts: time.Minute, short: 5 * time.Second, fits: target.dials,
 	},
+	{column: noResponse, level: single, of: reads, faults: "error $me $answer cut-off"},
 	{column: noResponse, level: single, of: writes | reads, faults: "hang $me at $event", onRequest: "hang"},
 
 	{column: refused, level: single, of: reads, faults: "error $me $event deadlock", fits: target.locks},
@@ -244,7 +245,7 @@ var recipes = []recipe{
 		column: rebalance, level: single, of: writes, faults: "down $me at $event for $time unavailable; pause $replaceable at $event for $time",
 		lasts: 90 * time.Second, fits: target.firstAtServer, alone: true,
 	},
-	{column: refused, level: usual, of: writes, faults: "error $me $event invalid", fits: target.expectsNoDuplicateKey},
+	{column: refused, level: usual, of: writes, faults: "error $me $event invalid", fits: target.mayViolateConstraint},
 	// Queues and buffers fill up.
 	{
 		column: down, level: single, of: writes, faults: "down $me at $event for $time unavailable",

@@ -17,6 +17,8 @@ func TestRecipesParse(t *testing.T) {
 			event = "request Produce 1"
 		} else if strings.HasSuffix(r.faults, schedule.ReadOnly) || strings.Contains(r.faults, " "+schedule.Partial+"-") && r.lasts == 0 {
 			event = "call sql-insert 1"
+		} else if strings.HasSuffix(r.faults, schedule.CutOff) {
+			event = "return http 1"
 		}
 		values := map[string]string{
 			"me": me, "running": me, "member": me, "replaceable": me, "restarted": me + " at " + event,

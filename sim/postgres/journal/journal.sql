@@ -160,6 +160,7 @@ begin
                 from pg_attribute where attrelid = r.oid and attnum = any (indkey[:indnkeyatts - 1])) k
             where indrelid = r.oid and indisunique and indpred is null and indexprs is null),
         'Large', large,
+        'Checked', exists (select from pg_constraint where conrelid = r.oid and contype in ('c', 'f')),
         'Rows', case when not large then (select json_agg(text) from _hopcheck.rows(r.oid) text) end)
     from _hopcheck.relations r, coalesce(pg_partition_root(r.oid), r.oid::regclass) root,
         lateral (select r.oid in (select sequence from _hopcheck.marks) as large) size

@@ -81,11 +81,20 @@ func (l *Log) add(t *Table, mark, place string, rows []model.SinkRow) {
 	if t.Large {
 		e.Note, rows = model.OnlyChanges, t.changes(place, rows)
 	}
+	if t.Checked {
+		e.Setting = checked
+	}
 	if e.Does, e.Rows = model.Replaces, rows; rows == nil {
 		e.Does = model.Removes
 	}
 	l.Events = append(l.Events, e)
 }
+
+// checked is the Setting of the row versions of a table that is Checked. A digest leaves it out.
+const checked = "checked"
+
+// IsChecked reports whether the table of a row version can refuse a row for what it contains.
+func IsChecked(version *model.Event) bool { return version.Setting == checked }
 
 // Become adds the events after which a table has these rows. The log of a server lacks the first rows, and what ALTER TABLE does.
 // Of a large table, it takes only the rows that the run has written, so a caller may leave the others out.

@@ -22,6 +22,8 @@ type Table struct {
 	// Large says that it had more than [MostFirstRows] when the run began: see [model.OnlyChanges]. It must be the same in
 	// all runs.
 	Large bool
+	// Checked says that it has a CHECK constraint or a foreign key.
+	Checked bool
 
 	first  map[string][]model.SinkRow // of a large table, by place. It is nil at a place that the run has found empty
 	places map[string][]string        // of the rows so far, by their JSON

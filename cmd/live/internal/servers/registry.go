@@ -12,7 +12,7 @@ import (
 func init() {
 	Register(Kind{
 		Protocol: serve.Registry, Open: openRegistry,
-		Proxy: programs.Proxy{Serve: func(_ programs.Front, l serve.Link) { serve.Pass(l.Decrypted()) }},
+		Proxy: programs.Proxy{Serve: func(_ programs.Front, l serve.Link) { serve.Schemas(l.Decrypted()) }},
 	})
 }
 

@@ -97,6 +97,16 @@ func readCatalog(conn *client.Conn) (catalog, error) {
 			}
 		}
 	}
+	if err != nil {
+		return c, err
+	}
+	checked, err := query(conn, `select table_schema, table_name from information_schema.table_constraints where `+ofProgram+`
+		and constraint_type in ('CHECK', 'FOREIGN KEY')`)
+	for _, row := range checked {
+		if t := c[name{row[0], row[1]}]; t != nil {
+			t.Checked = true
+		}
+	}
 	return c, err
 }
 
