@@ -15,7 +15,6 @@ func inserts(errs ...string) *model.History {
 	h := new(model.History)
 	for i, err := range append(errs, "") {
 		e := model.Event{Proc: "program/0", Life: 1, Kind: model.Call, Op: model.SQL + "insert", Key: "insert into invoices", Nth: i + 1}
-		e.Parts = []model.Part{{Records: []model.Record{{ID: "a"}}}}
 		if err != "" {
 			e.Outcome = model.NotDone
 		}
@@ -26,16 +25,24 @@ func inserts(errs ...string) *model.History {
 	return h
 }
 
+// ofRecord lets each event of a history name one record.
+func ofRecord(h *model.History) *model.History {
+	for i := range h.Events() {
+		h.Events()[i].Parts = []model.Part{{Records: []model.Record{{ID: "a"}}}}
+	}
+	return h
+}
+
 func TestRetriesAreRefusedEarlyInRealTime(t *testing.T) {
 	p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true})
-	p.Learn(schedule.Schedule{World: "program"}, inserts())
+	p.Learn(schedule.Schedule{World: "program"}, ofRecord(inserts()))
 	pending := p.Next(nil, 4)
 	i := slices.IndexFunc(pending, func(t *Trial) bool { return len(t.Schedule.Faults) == 1 && t.Schedule.Faults[0].Rejects() })
 	if i < 0 || i > 1 {
 		t.Fatalf("the refusal is not among the first two schedules, but at %d", i)
 	}
 	refusal := pending[i]
-	p.Done(refusal, Outcome{History: inserts("denied")})
+	p.Done(refusal, Outcome{History: ofRecord(inserts("denied"))})
 	if s := p.Next(slices.Delete(pending, i, i+1), 4)[0].Schedule; len(s.Faults) != 1+tries {
 		t.Errorf("the next schedule does not refuse the retries:\n%s", s)
 	}
