@@ -1,7 +1,7 @@
 """Copies orders to invoices with Confluent's serializers.
 
 The first argument is avro, protobuf or json. With "early" it commits before it writes. With "header" it names the schema in
-a header, and does not register it.
+a header, and does not register it. With "skips" it skips a record whose schema it cannot get.
 """
 import json
 import os
@@ -9,7 +9,7 @@ import sys
 from typing import Any
 
 from confluent_kafka import Consumer, Producer
-from confluent_kafka.schema_registry import SchemaRegistryClient, header_schema_id_serializer
+from confluent_kafka.schema_registry import SchemaRegistryClient, SchemaRegistryError, header_schema_id_serializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 
 
@@ -43,7 +43,12 @@ def main() -> None:
         record = consumer.poll(0.2)
         if record is None or record.error():
             continue
-        order = decode(record.value(), SerializationContext("orders", MessageField.VALUE))
+        try:
+            order = decode(record.value(), SerializationContext("orders", MessageField.VALUE))
+        except SchemaRegistryError:
+            if "skips" in sys.argv:
+                continue
+            raise
         if "early" in sys.argv:
             consumer.commit(record, asynchronous=False)
         context = SerializationContext("invoices", MessageField.VALUE, [])
