@@ -68,7 +68,7 @@ func (d Delivery) Account(h *model.History) Account {
 // Review is all that a run shows beside its broken properties.
 type Review struct {
 	Account
-	// Compared is as [Delivery.Compares] says.
+	// Compared is as [Delivery.Compares] says. It is also true if the dead letters and fallbacks of the run explain its values.
 	Compared bool
 	// Questions has each question once.
 	Questions []Question
@@ -78,7 +78,8 @@ type Review struct {
 func (d Delivery) Review(h *model.History) Review {
 	run := d.run(h)
 	records := excuse.Records(run)
-	return Review{Account{list.Map(records, fateOf), holdingsOf(run)}, excuse.Compares(run), questionsOf(run, excuse.Questions(run, records))}
+	compared := excuse.Compares(run) || excuse.DetoursExplainValues(run)
+	return Review{Account{list.Map(records, fateOf), holdingsOf(run)}, compared, questionsOf(run, excuse.Questions(run, records))}
 }
 
 // Unwritten asks about each database of a run to which runs without faults commit nothing, unless a statement is about it.

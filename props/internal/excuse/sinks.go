@@ -23,6 +23,11 @@ func Compares(run *baseline.Run) bool {
 	return len(diverted) == 1 && len(diverted[0].Kin) <= 1 && diverted[0].Resent == nil
 }
 
+// DetoursExplainValues reports whether a run has dead letters or fallbacks, and no value that they do not explain.
+func DetoursExplainValues(run *baseline.Run) bool {
+	return processedAll(run) && diff.Detours(run) != nil && aboutValues(run) == nil
+}
+
 // NeedsWithout reports whether a run without the diverted records may explain the values of a run.
 func NeedsWithout(run *baseline.Run) bool {
 	return run.Ref.Without == nil && list.Any(aboutValues(run), func(q *Question) bool { return q.Reason == Diverted })

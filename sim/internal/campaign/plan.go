@@ -78,7 +78,7 @@ func outcomeForPlan(res *simulate.Result, w scenario.World, tally *claims.Tally)
 	return o
 }
 
-// valuesNotCompared reports whether a hop claims values, and those of a run could not be compared, as after a dead letter.
+// valuesNotCompared reports whether a hop claims values, and those of a run could not be compared, as after a new partition.
 func valuesNotCompared(w scenario.World, h *model.History) bool {
 	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return confirm.OfState(p.Kind()) })
 	return claimed && w.Hop.Judge != nil && !w.Hop.Judge.CachedReview(h).Compared

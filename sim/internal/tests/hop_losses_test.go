@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/rule"
@@ -86,6 +87,9 @@ func TestLossesStayChecked(t *testing.T) {
 			got, open := strings.Join(sim.Verdict(res.Broken), " "), sim.QuestionsIn(res.History)
 			if got != c.broken || got == "" && len(open) > 0 {
 				t.Errorf("want %q broken, got %v and the questions %+v", c.broken, res.Broken, open)
+			}
+			if d, _ := props.DeliveryIn(res.History); name == "all dead letters" && !d.Review(res.History).Compared {
+				t.Error("its sums are explained, but count as not compared")
 			}
 		})
 	}
