@@ -116,7 +116,7 @@ func TestCellShowsMistake(t *testing.T) {
 		{"waits only a little", "POST api:80/labels", "late", EachParcel(func(j *Job, p Parcel) {
 			go (&Job{Ctx: j.Ctx}).MustPost("/labels", p)
 			time.Sleep(100 * time.Millisecond)
-		}), nil},
+		}), []string{"error", "rejection"}},
 		{"no flush at shutdown", "POST api:80/labels", "SIGTERM", buffering("shutdown", ""), nil},
 		{"no flush in a rebalance", "", "rebalance", buffering("rebalance", ""), []string{"crash", "stop", "rejection", "error", "evict", "lose"}},
 		{"careless flush at shutdown", "POST api:80/labels (shutdown)", "refused", buffering("", "shutdown"), nil},
@@ -280,7 +280,7 @@ func TestFewSchedulesHaveRandomOnes(t *testing.T) {
 	if r := campaignOf(t, hop, sim.Campaign{Schedules: needed}); r.Table.Left > 0 {
 		t.Errorf("%d of %d schedules of the table are left", r.Table.Left, needed)
 	}
-	if r := campaignOf(t, hop, sim.Campaign{Schedules: 5}); r.Schedules != 5 || r.Planned-r.Table.Left != 4 {
-		t.Errorf("%d schedules, %d of them before the random ones; want 5 and 4", r.Schedules, r.Planned-r.Table.Left)
+	if r := campaignOf(t, hop, sim.Campaign{Schedules: 10}); r.Schedules != 10 || r.Planned-r.Table.Left != 8 {
+		t.Errorf("%d schedules, %d of them before the random ones; want 10 and 8", r.Schedules, r.Planned-r.Table.Left)
 	}
 }

@@ -58,7 +58,7 @@ func TestOtherProblems(t *testing.T) {
 		"only acks":     {w: worldWith(t, EachParcel(labelling, acks1...), "leader", "crash")},
 		"its own cause": {w: worldWith(t, commitsFirst, "crash")},
 		"starts at the end": {
-			worldWith(t, EachParcel(ignoresErrors, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd())), "error", "rejection"),
+			worldWith(t, EachParcel(ignoresErrors, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd())), "error", "rejection", "new-group"),
 			[]string{"likely: a group without offsets starts at the end"},
 		},
 	} {

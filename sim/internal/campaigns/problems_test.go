@@ -139,7 +139,7 @@ func TestFailedCellsComeFirst(t *testing.T) {
 	if !strings.HasPrefix(said, "the cells that failed last time now hold") {
 		t.Errorf("after the fix, it says %q", said)
 	}
-	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
+	if left, err := os.ReadDir(dir); err != nil || len(left) != 1 || left[0].Name() != ".gitignore" {
 		t.Errorf("a test that holds has left %v, error %v", left, err)
 	}
 	for _, text := range []string{"", "\x00", `[{"cells":[{"row":`, `[null,{},{"input":"x"},{"cells":[{"row":"gone"},null]}]`} {

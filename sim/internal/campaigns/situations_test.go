@@ -211,6 +211,9 @@ func TestTombstonesByDefault(t *testing.T) {
 				}
 			}), without...)
 			show(&h)
+			if atTombstone != nil && without == nil { // in some inputs, compaction removes the tombstone before the restart
+				return campaignOf(t, h, sim.Campaign{Seed: 1})
+			}
 			return campaignOf(t, h, sim.Campaign{Seed: 1, Schedules: 10})
 		}
 		if f := test(errors.New("no value")).Failure; f == nil || f.Story.Cause.Name != "a poison record" {

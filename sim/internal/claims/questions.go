@@ -61,9 +61,17 @@ func QuestionsIn(h *model.History) []props.Question {
 	return append(saved.OpenQuestions(h), saved.KeepIfClaimed(saved.Unwritten(h))...)
 }
 
-// Questions returns the questions of all runs so far that are about a claim of the hop.
+// Questions returns the questions of all runs so far that are about a claim of the hop. Those about unprotected writes wait while another
+// one offers a rule, because that may protect them.
 func (t *Tally) Questions() []props.Question {
-	return props.WithQuestions(t.Behaviour.KeepIfClaimed(t.Seen.Questions), t.Behaviour.FirstQuestions...)
+	all := props.WithQuestions(t.Behaviour.KeepIfClaimed(t.Seen.Questions), t.Behaviour.FirstQuestions...)
+	offersRule := func(q props.Question) bool { return len(q.Yes) > 0 && q.Yes[0].Rule != "" }
+	if !slices.ContainsFunc(all, offersRule) {
+		return all
+	}
+	return slices.DeleteFunc(all, func(q props.Question) bool {
+		return slices.ContainsFunc(t.Behaviour.Protection.Questions, func(own props.Question) bool { return own.Asks == q.Asks })
+	})
 }
 
 // WhyBlocked says why nothing can be tested before a question is answered, or returns "".
