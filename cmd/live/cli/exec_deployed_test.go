@@ -104,7 +104,7 @@ func startAtEnd(servers string) error {
 func TestExecStartAtEndWithoutCommits(t *testing.T) {
 	effort.WholeOnly(t)
 	t.Parallel()
-	l, stderr, status := runExec(t, consumerThat(t, "latest"), "--records=4", "--kills=1")
+	l, stderr, status := runExec(t, consumerThat(t, "latest"), "--records=4", onlyKills)
 	if status != exit.Broken || l.Story.Cause.Name != "starts at the end" {
 		t.Errorf("status %d, %+v: %s", status, l, stderr)
 	}

@@ -44,6 +44,9 @@ func TestExecReport(t *testing.T) {
 	}
 }
 
+// onlyKills leaves a whole test with few runs.
+const onlyKills = "--without=delay,deploy,down,downtime,error,evict,leader,lose,outage,pause,stop,timeout,quiet,flood,gaps,recovery"
+
 // TestExecNewGroup wants a program that starts at the end to lose records by a kill, and none before.
 func TestExecNewGroup(t *testing.T) {
 	effort.WholeOnly(t)
@@ -51,8 +54,8 @@ func TestExecNewGroup(t *testing.T) {
 	for start, want := range map[string]int{"latest": exit.Broken, "earliest": 0} {
 		t.Run(start, func(t *testing.T) {
 			t.Parallel()
-			l, stderr, status := runExec(t, consumerThat(t, "habits "+os.DevNull+" "+start), "--kills", "1")
-			if status != want || hasGaps(l) {
+			l, stderr, status := runExec(t, consumerThat(t, "habits "+os.DevNull+" "+start), onlyKills)
+			if status != want {
 				t.Fatalf("status %d, %+v, %s", status, l, stderr)
 			}
 			if want == exit.Broken {

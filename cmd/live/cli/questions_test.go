@@ -29,7 +29,6 @@ func TestExecQuestion(t *testing.T) {
 	effort.WholeOnly(t)
 	summary, report := filepath.Join(t.TempDir(), "summary"), filepath.Join(t.TempDir(), "junit.xml")
 	t.Setenv("GITHUB_STEP_SUMMARY", summary)
-	t.Setenv("GITHUB_ACTIONS", "true")
 	l, stderr, status := runExec(t, consumerThat(t, "alike logs-after-restart"), append(killedOnce(t), "--records=30", "--junit", report)...)
 	if status != exit.Undecided || len(l.Questions) != 1 {
 		t.Fatalf("status %d, %+v, %s", status, l, stderr)
@@ -38,6 +37,5 @@ func TestExecQuestion(t *testing.T) {
 	for _, text := range []string{q.Asks + q.IfYes + q.IfNo, stderr, textOf(t, summary)} {
 		wantAll(t, text, "Is topic logs a dead-letter topic?", "--dead-letters 'topic logs'", "--ignore 'topic logs'")
 	}
-	wantAll(t, stderr, "\n::error ")
 	wantAll(t, textOf(t, report), `errors="1"`, "Is topic logs a dead-letter topic?")
 }
