@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/request"
 	"github.com/hopcheck/hopcheck/sim/rows"
@@ -62,7 +63,8 @@ func (h Hop) serving() func(context.Context) error {
 func (h Hop) run(ctx context.Context, env scenario.Env) error {
 	call := env.Call
 	env.Call = func(ctx context.Context, c tap.Call) error {
-		if err := describeCall(h.reader(), &c.Event); err != nil {
+		var err error
+		if run.WatchReading(func() { err = describeCall(h.reader(), &c.Event) }); err != nil {
 			return err
 		}
 		return call(ctx, c)

@@ -109,6 +109,15 @@ func WatchHandler(part string, h http.Handler) http.Handler {
 	})
 }
 
+// WatchReading calls f, which reads data of a program on its goroutine. If f does not return, the simulated run ends, if there is one.
+func WatchReading(f func()) {
+	if r := current.Load(); r != nil {
+		harness.Watch("reading the data of a call", r.failed, f)
+	} else {
+		f()
+	}
+}
+
 // watchNaming makes the functions that describe records end the run if they fail. They run on the goroutines of a program, which may
 // recover a panic.
 func (r *run) watchNaming() {
