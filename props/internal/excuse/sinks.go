@@ -1,6 +1,7 @@
 package excuse
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -120,7 +121,16 @@ func aboutValues(run *baseline.Run) (all []*Question) {
 }
 
 // isCompared reports whether the values in a sink are final, and no rule says what they must be.
-func isCompared(k *sink) bool { return !k.LeadsOn() && !k.Ruled() }
+func isCompared(k *sink) bool { return !k.LeadsOn() && !k.Ruled() && !onlyLogsIn(k) }
+
+// onlyLogsIn reports whether a sink has no results, but the same request from each of several processes. A restart rightly adds one.
+func onlyLogsIn(k *sink) bool {
+	if k.IDs || !k.Aside || len(k.Rows) < 2 {
+		return false
+	}
+	senders := list.Set(list.Map(k.Rows, func(r *row) string { return k.Run.Event(r.Seq).Incarnation().String() }))
+	return len(senders) == len(k.Rows) && list.All(k.Rows, func(r *row) bool { return maps.Equal(r.Fields, k.Rows[0].Fields) })
+}
 
 // afterDetours asks about the values that the dead letters and fallbacks of a run are not known to explain.
 func afterDetours(run *baseline.Run) (all []*Question) {

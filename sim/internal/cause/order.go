@@ -102,7 +102,7 @@ func shorterObject(c *failure) *evidence {
 		return nil
 	}
 	late := c.Rivals(own).Last()
-	replacedByOther := late != nil && late.Ended() >= own.Ended() && late.Proc != own.Proc
+	replacedByOther := late != nil && late.Ended() >= own.Ended() && !late.With(own)
 	if !replacedByOther || !late.Named || late.Has(c.Record) {
 		return nil
 	}
@@ -117,6 +117,9 @@ func shorterObject(c *failure) *evidence {
 		if !own.Has(one) || one.Partition != c.Partition || !hasMoved {
 			return nil
 		}
+	}
+	if late.Proc == own.Proc {
+		return shownBy(trace.Steps{late, own}, "%s from before the restart arrives late, and replaces that object by one with fewer records.", late.Name())
 	}
 	return shownBy(trace.Steps{late, own}, "%s has lost the partition to %s, but it still makes %s, and replaces that object by one with fewer records.",
 		late.Proc, own.Proc, late.Name())

@@ -47,7 +47,7 @@ func TestInputFromTheFuture(t *testing.T) {
 		"whatever today is":  {`"at":"2036-12-01"`, "a", "a b", time.Time{}, "not tested", "2036, 12, 1"},
 		"the past first":     {at + `,"ends":"2036-12-01"`, "a", "a b", time.Time{}, "not tested", advice},
 		"no effect":          {at, "", "a", time.Time{}, "none of the IDs", advice},
-		"another sink":       {at, "a", "b", time.Time{}, "unknown", advice},
+		"another sink":       {at, "a", "b", time.Time{}, "not tested", advice},
 		"no difference":      {at, "a", "a", time.Time{}, "held", advice},
 		"a topic by year":    {at, "a-2000", "a-2025", time.Time{}, "held", advice},
 		"no time":            {`"account":1740816000`, "a", "a", time.Time{}, "held", ""},

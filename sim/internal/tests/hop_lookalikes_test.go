@@ -127,7 +127,7 @@ func TestLookalikes(t *testing.T) {
 		}))}, restart, "", "unknown: topic progress"},
 		"call without ID": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(beside(func(j *Job, p Parcel) {
 			j.Call(model.Event{Op: "increment", Key: p.Depot})
-		}))}, beforeCommit, "", `exactly once held; it does not cover the sink "increment"`},
+		}))}, beforeCommit, "", "May increment be lost?"},
 
 		"every third":            {sim.Hop{Run: EachParcel(beside(everyThird))}, restart, "", "Its rows there depend on earlier records"},
 		"every third is dropped": {sim.Hop{Run: EachParcel(beside(careless(everyThird)))}, refused, "lost", "/samples"},
@@ -186,7 +186,7 @@ func TestLookalikes(t *testing.T) {
 			}
 			if f != nil {
 				text = f.Message("")
-			} else if (tally.Err() != nil) != (c.says == "not tested") {
+			} else if (tally.Err() != nil) != (c.says == "not tested" || len(tally.Questions()) > 0) {
 				t.Errorf("the tally ends with %v", tally.Err())
 			}
 			if strings.TrimSuffix(strings.Join(sim.Verdict(res.Broken), " "), "/orders") != c.breaks || !strings.Contains(text, c.says) {

@@ -186,7 +186,7 @@ func TestQuestionsForRules(t *testing.T) {
 	} {
 		for _, wrong := range []bool{true, false} {
 			end, _ := conclude(t, sim.Hop{Records: 24, Run: EachParcel(program(wrong))})
-			if open := end.Questions; end.Status != sim.Held || len(open) > 0 != wrong || wrong && open[0].Asks != asks {
+			if open := end.Questions; end.Status == sim.Held == wrong || len(open) > 0 != wrong || wrong && open[0].Asks != asks {
 				t.Errorf("want %q only for the wrong program. With wrong=%v, got %+v", asks, wrong, end)
 			}
 		}
@@ -267,8 +267,8 @@ func TestQuestionEndsTheTest(t *testing.T) {
 	}
 }
 
-// TestUncomparedCell has a sum beside a dead letter. It raises no question, but its run has not held either.
-func TestUncomparedCell(t *testing.T) {
+// TestSumBesideDeadLetter ends as without faults. So it raises no question, and leaves no cell unknown.
+func TestSumBesideDeadLetter(t *testing.T) {
 	w, err := small(sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 		if j.Failed(func() { addUp(true)(j, p) }) {
 			j.Send("orders.dlq", p.Depot, "a sum has failed")
@@ -279,7 +279,7 @@ func TestUncomparedCell(t *testing.T) {
 		t.Fatal(err)
 	}
 	r, err := sim.Campaign{World: w, Seed: 1, Schedules: 16}.Run(t)
-	if err != nil || r.Conclusion.Status != sim.Held || !strings.Contains(r.Table.String(), "unknown") {
+	if err != nil || r.Conclusion.Status != sim.Held || strings.Contains(r.Table.String(), "unknown") {
 		t.Errorf("%v, %+v", err, r)
 	}
 }

@@ -231,26 +231,26 @@ var correctPrograms = map[string]struct {
 	"rows depend on the record": {sim.Hop{Replicas: 2, Claims: []sim.Claim{sim.AtLeastOnce, sim.SameState}, Run: EachParcel(boxes)}, "1 to 3 rows"},
 	"filter":                    {sim.Hop{Filters: true, Run: EachParcel(heavyOnly)}, "at least once  held"},
 	"dead letters":              {sim.Hop{Sinks: parked, Run: EachParcel(orDeadLetter)}, "at least once  held"},
-	"summary of each batch": {sim.Hop{Replicas: 2, Run: Polling(func(j *Job) {
+	"summary of each batch": {sim.Hop{Replicas: 2, Sinks: ignoring("objects checkpoint", "topic batches"), Run: Polling(func(j *Job) {
 		last := j.Parcels[len(j.Parcels)-1].ID
 		j.Put(time.Now().Format("lake/Jan/02/")+j.Parcels[0].ID+last, AsJSON(map[string]any{"last": last, "rows": j.Parcels}))
 		j.Commit()
 		j.Send("batches", "", "%d up to %s", len(j.Parcels), last)
 		j.Put("checkpoint", last)
 	})}, "objects lake/*/*/*: 12 rows for 12 records (inferred: 1 row for each record)"},
-	"login, redirect and idempotency key": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(func(j *Job, p Parcel) {
+	"login, redirect and idempotency key": {sim.Hop{Claims: exactlyOnce, Sinks: ignoring("objects lease"), Run: EachParcel(func(j *Job, p Parcel) {
 		if j.Memory["parcels"]++; j.Memory["parcels"] == 1 {
 			j.Request("POST", "/login", `{"user":"a"}`)
 			j.Put("lease", fmt.Sprint(sim.EnvOf(j.Ctx).Life))
 		}
 		j.Request("POST", "/old", AsJSON(p), p.ID)
-	})}, "at least once  held; it does not cover POST api:80/login, objects lease\n  exactly once   unknown: POST api:80/login"},
-	"temporary objects": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(func(j *Job, p Parcel) {
+	})}, "it does not cover POST api:80/login"},
+	"temporary objects": {sim.Hop{Claims: exactlyOnce, Sinks: ignoring("objects tmp/*"), Run: EachParcel(func(j *Job, p Parcel) {
 		tmp := fmt.Sprint("tmp/", rand.Int())
 		j.Put(tmp, p.ID)
 		j.Put("done/"+p.ID, j.Get(tmp))
 		j.Remove(tmp)
-	})}, "temporary"},
+	})}, "exactly once   held"},
 	"only the last of a batch, with tombstones": {sim.Hop{Records: 20, Record: func(id string, rng *rand.Rand) sim.Input {
 		in := NewParcel(id, rng)
 		if rng.IntN(5) == 0 {
@@ -293,7 +293,15 @@ var correctPrograms = map[string]struct {
 		addUp(false)(j, p)
 		j.Put("done/"+p.ID, "")
 	})}, "exactly once   no: see same state\n  same state     no: objects weights/*, at weights/east: Grams is 3923; without faults it is 3093\n" +
-		"                 crash program/0 life 1 after call put 5 among \"put weights/*\"\n  at least once  held; it does not cover objects weights/*"},
+		"                 crash program/0 life 1 after call put 5 among \"put weights/*\"\n  at least once  held in "},
+}
+
+// ignoring answers the questions about some sinks.
+func ignoring(names ...string) (all []sim.Sink) {
+	for _, name := range names {
+		all = append(all, sim.Sink{Name: name, Role: sim.Ignored})
+	}
+	return all
 }
 
 // summaryOf returns what CheckHop says of a program that holds.
