@@ -27,10 +27,10 @@ func TestSituations(t *testing.T) {
 		inputs  string
 		omitted []string // the beginning of each
 	}{
-		"a simulation": {simulation, func(p *ProgramProfile) { p.UniformResults = false }, "flood quiet gaps", nil},
-		"a jumping clock":     {jumping, func(p *ProgramProfile) { p.Input.TimePerRecord = time.Second }, "flood quiet gaps", nil},
-		"the local stack":     {staging, func(*ProgramProfile) {}, "flood gaps", []string{noQuiet}},
-		"a cluster":           {cluster, func(*ProgramProfile) {}, "flood", []string{noQuiet, "gaps, not possible: it would need transactions"}},
+		"a simulation":    {simulation, func(p *ProgramProfile) { p.UniformResults = false }, "flood quiet gaps", nil},
+		"a jumping clock": {jumping, func(p *ProgramProfile) { p.Input.TimePerRecord = time.Second }, "flood quiet gaps", nil},
+		"the local stack": {staging, func(*ProgramProfile) {}, "flood gaps", []string{noQuiet}},
+		"a cluster":       {cluster, func(*ProgramProfile) {}, "flood", []string{noQuiet, "gaps, not possible: it would need transactions"}},
 		"reasons of the program": {
 			cluster, func(p *ProgramProfile) { p.Input.WhyNoFlood, p.Input.WhyNoGaps = "few records", "markers" }, "",
 			[]string{"flood, not possible: few records", noQuiet, "gaps, not possible: markers"},
