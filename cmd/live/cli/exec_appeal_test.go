@@ -92,11 +92,11 @@ func TestExecLongWait(t *testing.T) {
 	} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()
-			out, status := execApart(t, consumerThat(t, how), flags...)
+			out, status := execApart(t, consumerThat(t, how), append(flags, "--json")...)
 			if status != 0 || strings.Contains(out, "not count") {
 				t.Errorf("status %d, %s", status, out)
 			}
-			wantAll(t, out, "topic invoices: 10 rows for 10 records", "at least once: held")
+			wantAll(t, out, `"name":"topic invoices","role":"result","rows":10,"records":10`, `"verdict":"held"`)
 		})
 	}
 }

@@ -35,7 +35,7 @@ func TestExecRounds(t *testing.T) {
 		}
 		// A duplicate counts only for the round that has it.
 		for cell, want := range map[[2]string]string{
-			{"Produce invoices", "killed"}: "twice", {"OffsetCommit", "killed"}: "twice", {"Produce invoices", "refused"}: "LOST",
+			{"Produce invoices", "killed"}: "twice", {"OffsetCommit", "killed"}: "partly", {"Produce invoices", "refused"}: "LOST",
 		} {
 			if c := l.Table.Cell(cell[0], cell[1]); c.Verdict != want || want == "LOST" && len(c.Unclaimed) > 0 {
 				t.Errorf("%v: %+v, want %s", cell, c, want)
