@@ -25,10 +25,12 @@ type move struct {
 	weight int
 	// cost puts the moves after a mark in order: 1 comes first, and 0 never.
 	cost float64
+	// link is what it adds to the cost of a chain. With 0, no chain has it.
+	link int
 }
 
 // The moves that most mistakes need.
-const refusal, killAfter, sigterm = 0, 1, 2
+const refusal, killAfter, sigterm, killBefore = 0, 1, 2, 3
 
 // pastSession outlasts the usual timeouts of a session and of a rebalance.
 const pastSession = 70 * time.Second
@@ -36,20 +38,21 @@ const pastSession = 70 * time.Second
 var brokerCrashes = schedule.Action{Do: schedule.Broker, Code: schedule.Crashes, For: 30 * time.Second}
 
 var moves = []move{
-	refusal:   {verb: "error", action: schedule.Action{Do: schedule.Answer}, code: finalError, weight: 25, cost: 1},
-	killAfter: {verb: "crash", action: schedule.Action{Do: schedule.Kill, After: true}, fits: changes, weight: 20, cost: 1},
+	refusal:   {verb: "error", action: schedule.Action{Do: schedule.Answer}, code: finalError, weight: 25, cost: 1, link: 2},
+	killAfter: {verb: "crash", action: schedule.Action{Do: schedule.Kill, After: true}, fits: changes, weight: 20, cost: 1, link: 3},
 	// Soon after a request, most programs wait for input, and so shut down in order.
-	sigterm: {verb: "stop", action: schedule.Action{Do: schedule.Stop, For: 200 * time.Millisecond}, fits: isRunning, weight: 8, cost: 1.5},
+	sigterm: {verb: "stop", action: schedule.Action{Do: schedule.Stop, For: 200 * time.Millisecond}, fits: isRunning, weight: 8, cost: 1.5, link: 3},
 
-	{verb: "crash", action: schedule.Action{Do: schedule.Kill}, weight: 8, cost: 3},
+	killBefore: {verb: "crash", action: schedule.Action{Do: schedule.Kill}, weight: 8, cost: 3},
+
 	{verb: "crash", action: schedule.Action{Do: schedule.Kill}, then: staysAway, weight: 8, cost: 1.5},
 	{verb: "crash", action: schedule.Action{Do: schedule.Kill}, then: missesCoordinator, fits: isOfMember, weight: 6, cost: 3},
-	{verb: "lose", action: schedule.Action{Do: schedule.Lose}, atResponse: true, fits: changes, weight: 6, cost: 4},
+	{verb: "lose", action: schedule.Action{Do: schedule.Lose}, atResponse: true, fits: changes, weight: 6, cost: 4, link: 2},
 	{verb: "error", action: schedule.Action{Do: schedule.Answer}, code: retriableError, weight: 3},
-	{verb: "error", action: schedule.Action{Do: schedule.Answer, Code: schedule.Throttled}, fits: isOfWeb, weight: 6, cost: 3},
+	{verb: "error", action: schedule.Action{Do: schedule.Answer, Code: schedule.Throttled}, fits: isOfWeb, weight: 6, cost: 3, link: 2},
 	{verb: "error", action: schedule.Action{Do: schedule.Answer, Code: schedule.CutOff}, atResponse: true, fits: hasBody, weight: 3, cost: 4},
 	{verb: "down", action: schedule.Action{Do: schedule.Down, Code: schedule.Unavailable, For: 3 * time.Minute}, weight: 8, cost: 3},
-	{verb: "down", action: schedule.Action{Do: schedule.Down, Code: schedule.Unavailable, For: 10 * time.Second}, weight: 4},
+	{verb: "down", action: schedule.Action{Do: schedule.Down, Code: schedule.Unavailable, For: 10 * time.Second}, weight: 4, link: 3},
 	{verb: "stop", action: schedule.Action{Do: schedule.Stop}, fits: isRunning, weight: 4, cost: 5},
 	{verb: "pause", action: schedule.Action{Do: schedule.Pause, For: pastSession}, weight: 6, cost: 4},
 	{verb: "evict", action: schedule.Action{Do: schedule.Evict}, fits: isOfMember, weight: 6, cost: 4},

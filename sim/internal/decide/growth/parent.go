@@ -17,7 +17,7 @@ type Parent struct {
 	Schedule schedule.Schedule
 	// Requests are those that a child may strike. The other fields have indexes into them.
 	Requests []request
-	// Later has the first ones after the last fault, for each kind.
+	// Later has the first ones after the last fault, for each kind. A later request has a higher index.
 	Later [][]int
 	Marks []mark
 	// Repeat is set if the request that the last fault has struck comes again.

@@ -27,6 +27,7 @@ type Search struct {
 	played  map[uint64]bool // the schedules that are known or chosen
 	targets targets
 	repeats repeats
+	chains  chains
 	turn    int
 }
 
@@ -44,6 +45,7 @@ func New(o Options) *Search {
 	return &Search{
 		Options: o, ways: map[uint64]bool{}, played: map[uint64]bool{}, repeats: repeats{known: map[repeat]bool{}},
 		targets: targets{byVariant: map[variant]*target{}, features: map[string]*feature{}},
+		chains:  chains{growing: map[uint64]chain{}},
 	}
 }
 
@@ -55,6 +57,7 @@ func (s *Search) Learn(p *Parent) {
 	s.played[hash(p.Schedule)] = true
 	s.targets.learn(p)
 	s.repeats.learn(p)
+	s.learnChains(p)
 	if way := wayOf(p); !s.ways[way] && len(p.Later) > 0 && steps(p.Schedule.Faults) < mostSteps {
 		s.ways[way] = true
 		if len(s.parents) < mostParents {
@@ -66,7 +69,7 @@ func (s *Search) Learn(p *Parent) {
 	p.Marks = nil
 }
 
-// Next returns a schedule that has not run, or false if it finds none. Aimed and blind ones take turns.
+// Next returns a schedule that has not run, or false if it finds none. Every other one is aimed. Chains and blind ones share the rest.
 func (s *Search) Next(c schedule.Chooser) (schedule.Schedule, bool) {
 	s.turn++
 	if s.turn%2 == 1 {
@@ -74,6 +77,11 @@ func (s *Search) Next(c schedule.Chooser) (schedule.Schedule, bool) {
 			return child, true
 		}
 		if child, ok := s.aimed(); ok {
+			return child, true
+		}
+	}
+	if s.turn%4 == 0 {
+		if child, ok := s.nextChain(); ok {
 			return child, true
 		}
 	}
@@ -137,8 +145,8 @@ func (s *Search) extend(p *Parent, at request, m move) (schedule.Schedule, bool)
 	return s.claim(child, added)
 }
 
-// claim adds faults to a schedule, and reports whether the result is allowed and new. It is not new a second time.
-func (s *Search) claim(child schedule.Schedule, added []schedule.Fault) (_ schedule.Schedule, ok bool) {
+// with adds faults to a schedule, and reports whether the result is allowed.
+func (s *Search) with(child schedule.Schedule, added []schedule.Fault) (_ schedule.Schedule, ok bool) {
 	faults := slices.Clone(child.Faults)
 	for _, f := range added {
 		f.Action.For = s.Limit(f.Action.For)
@@ -148,13 +156,19 @@ func (s *Search) claim(child schedule.Schedule, added []schedule.Fault) (_ sched
 		faults = append(faults, f)
 	}
 	child.Faults = faults
+	return child, steps(faults) <= mostSteps && (s.MaxFaults <= 0 || len(faults) <= s.MaxFaults)
+}
+
+// claim adds faults to a schedule, and reports whether the result is allowed and new. It is not new a second time.
+func (s *Search) claim(child schedule.Schedule, added []schedule.Fault) (_ schedule.Schedule, ok bool) {
+	child, ok = s.with(child, added)
 	id := hash(child)
-	if s.played[id] || steps(faults) > mostSteps || s.MaxFaults > 0 && len(faults) > s.MaxFaults {
+	if !ok || s.played[id] {
 		return child, false
 	}
 	s.played[id] = true
 	if s.RealTime {
-		child.Faults = s.atAnyReplica(faults)
+		child.Faults = s.atAnyReplica(child.Faults)
 	}
 	return child, true
 }

@@ -3,8 +3,11 @@ package campaigns
 import (
 	"context"
 	"fmt"
+	"maps"
+	"net/http"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -47,6 +50,31 @@ func TestGrownSchedulesGoBeyondTheTable(t *testing.T) {
 	}
 	if f := campaignOf(t, correct, campaign.Campaign{Seed: 1}).Failure; f != nil {
 		t.Errorf("the correct program: %v", f)
+	}
+}
+
+// A program can tell each sequence of failures from the others, without any branch that the search could aim at.
+func TestChainsHaveEachSequenceOfFailures(t *testing.T) {
+	const lost, invalid, throttled = 0, http.StatusBadRequest, http.StatusTooManyRequests
+	seen := map[string]bool{}
+	h := smallHop(EachParcel(func(j *Job, p Parcel) {
+		var statuses []int
+		post := func() {
+			http.DefaultClient.CloseIdleConnections() // the client would repeat a request by itself if a used connection breaks
+			statuses = append(statuses, j.Request(http.MethodPost, "/labels", p.ID))
+		}
+		for j.Ctx.Err() == nil && j.Failed(post) {
+			seen[fmt.Sprint(statuses)] = true
+			time.Sleep(time.Second)
+		}
+	}), "error", "lose")
+	if f := campaignOf(t, h, campaign.Campaign{Seed: 1, Schedules: 200}).Failure; f != nil {
+		t.Fatal(f)
+	}
+	for _, want := range [][]int{{throttled, lost, throttled}, {invalid, throttled, lost}, {lost, lost, throttled}, {throttled, invalid, invalid}} {
+		if !seen[fmt.Sprint(want)] {
+			t.Errorf("no parcel had the statuses %v, only %v", want, slices.Sorted(maps.Keys(seen)))
+		}
 	}
 }
 
