@@ -58,6 +58,9 @@ func lossOf(c *failure) *loss {
 	}
 	l.last = c.Steps.Where(l.done.With)
 	work := cmp.Or(l.last.Before(l.done).Where((*trace.Step).Works).Last(), l.done)
+	if work.Failed() && l.reassigned(work, l.done) { // it has had another chance, and has not even tried
+		work = l.done
+	}
 	if delivery := l.last.In(trace.Delivery).Before(work).Last(); delivery != nil {
 		l.last = l.last[slices.Index(l.last, delivery):]
 	}
