@@ -7,6 +7,9 @@ const (
 	Unhealthy = "unhealthy" // Note says why, such as "status 503"
 )
 
+// StartupProbe begins the Note of a result of that probe. Other results are of the liveness probe.
+const StartupProbe = "startup probe"
+
 // FailedHealthCheck is the Note of a [Stop] with which the test restarts an unhealthy process.
 const FailedHealthCheck = "failed its health check"
 

@@ -78,7 +78,8 @@ type Hop struct {
 	Rest time.Duration
 	// Health is the liveness probe that the program has in production: ":8088/health" for HTTP, or ":8088" for TCP. As in
 	// Kubernetes, a process is probed every 10 s, and restarted after 3 failures in a row. Other times follow in parentheses:
-	// ":8088/health (period=30s, threshold=10, timeout=5s, grace=1m, delay=2m)".
+	// ":8088/health (period=30s, threshold=10, timeout=5s, grace=1m, delay=2m)". grace is the time after each SIGTERM, and may stand
+	// alone: "(grace=1m)". A startup probe comes last: ":8088/health; startup :8088/loaded (period=5s, threshold=60)".
 	Health string
 
 	// Partitions is how many partitions each topic has, default 2. Replicas is how many processes run the

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -22,7 +23,7 @@ import (
 // withHealthCheck returns the Run of a Go program that gets a liveness probe. statedProbe may be "".
 func withHealthCheck(run func(context.Context) error, statedProbe string) func(context.Context) error {
 	probe, _ := health.Parse(statedProbe) // checkHealthFields reports the error
-	if probe.Port == "" {
+	if probe.Sequence() == nil || hasCommand(probe) {
 		return run
 	}
 	return func(ctx context.Context) error {
@@ -32,7 +33,11 @@ func withHealthCheck(run func(context.Context) error, statedProbe string) func(c
 	}
 }
 
-// probedPrograms returns the programs that have a health check.
+func hasCommand(probe health.Probe) bool {
+	return slices.ContainsFunc(probe.Sequence(), func(p health.Probe) bool { return p.Command != "" })
+}
+
+// probedPrograms returns the programs that have a health check or a grace period.
 func (h Hop) probedPrograms() []Program {
 	all := append([]Program{{Name: "program", Health: h.Health}}, h.Pipeline...)
 	return slices.DeleteFunc(all, func(p Program) bool { return p.Health == "" })
@@ -60,7 +65,7 @@ func (h Hop) checkHealthFields() error {
 	return nil
 }
 
-// healthResults has, by program, a note that its health check has passed, or else the last note that it has failed.
+// healthResults has, by program, the last of the results with which its probes have come furthest.
 type healthResults map[string]*model.Event
 
 // collect returns a player whose health checks restart nothing, and only add their results to r.
@@ -81,15 +86,33 @@ func (r healthResults) collect(play simulate.BaselinePlayer) simulate.BaselinePl
 func (r healthResults) add(h *model.History) {
 	for i := range h.Events() {
 		e := &h.Events()[i]
-		isResult := e.Op == model.Healthy || e.Op == model.Unhealthy
-		if program := props.HopOf(e.Proc); isResult && !r.hasPassed(program) {
+		if e.Op != model.Healthy && e.Op != model.Unhealthy {
+			continue
+		}
+		if program := props.HopOf(e.Proc); r[program] == nil || progressOfProbes(e) >= progressOfProbes(r[program]) {
 			r[program] = e
 		}
 	}
 }
 
-func (r healthResults) hasPassed(program string) bool {
-	return r[program] != nil && r[program].Op == model.Healthy
+// How far the probes of a process have come.
+const (
+	failsStartup = iota
+	passesStartup
+	failsLiveness
+	passesLiveness
+)
+
+func progressOfProbes(result *model.Event) int {
+	switch isStartup := strings.HasPrefix(result.Note, model.StartupProbe); {
+	case isStartup && result.Op == model.Unhealthy:
+		return failsStartup
+	case isStartup:
+		return passesStartup
+	case result.Op == model.Unhealthy:
+		return failsLiveness
+	}
+	return passesLiveness
 }
 
 // checkProbesPass refuses a health check that has never passed. With a wrong port or path, the test would restart the program all the
@@ -97,15 +120,19 @@ func (r healthResults) hasPassed(program string) bool {
 func checkProbesPass(runs *discoveryRuns, f Found) error {
 	for _, p := range f.Hop.probedPrograms() {
 		probe := f.World.Hop.Health[p.Name]
-		if probe.Command != "" && !runs.last.RealTime() {
+		if hasCommand(probe) && !runs.last.RealTime() {
 			return message.Wrongf(`%s: a simulation runs no command. Want ":8088/health" for HTTP, or ":8088" for TCP`, message.HealthField)
 		}
-		if runs.healthResults.hasPassed(p.Name) {
+		last, goal := runs.healthResults[p.Name], passesStartup
+		if probe.IsSent() {
+			goal = passesLiveness
+		}
+		if probe.Sequence() == nil || last != nil && progressOfProbes(last) == goal {
 			continue
 		}
-		first := min(probe.UsedTimes().Period, health.Period)
+		first := min(probe.Sequence()[0].UsedTimes().Period, health.Period)
 		reason := fmt.Sprintf("the process ended before the first probe, which comes after %v", first)
-		if last := runs.healthResults[p.Name]; last != nil {
+		if last != nil && last.Op == model.Unhealthy {
 			reason = last.Note
 		}
 		return message.Errorf(`%w: %s has never passed its health check, in runs without faults: %s. Check %s. It is such as ":8088/health"`,

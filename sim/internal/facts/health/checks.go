@@ -1,7 +1,6 @@
 package health
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -15,18 +14,43 @@ type Checks map[string]Probe
 func (c Checks) Patience(usual time.Duration) time.Duration {
 	longest := usual
 	for _, p := range c {
-		longest = max(longest, max(usual, RestartDelay)+p.extraWait())
+		wait := usual
+		if p.Sequence() != nil {
+			wait = max(usual, RestartDelay)
+		}
+		longest = max(longest, wait+p.extraWait())
 	}
 	return longest
 }
 
-// Grace returns for how long a program may run after its probe has sent SIGTERM.
+// AreSent reports whether any program gets a probe.
+func (c Checks) AreSent() bool {
+	for _, p := range c {
+		if p.Sequence() != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// Grace returns for how long a program may run after SIGTERM.
 func (c Checks) Grace(program string) time.Duration { return c[program].UsedTimes().Grace }
 
 // Describe returns the times that each probe uses, for a verdict: "billing (period=10s, threshold=3, timeout=1s, grace=30s)".
 func (c Checks) Describe() (all []string) {
 	for _, program := range slices.Sorted(maps.Keys(c)) {
-		all = append(all, fmt.Sprint(program, c[program].UsedTimes()))
+		p := c[program]
+		times := p.UsedTimes()
+		if !p.IsSent() {
+			times = Times{Grace: times.Grace}
+		}
+		text := program + times.String()
+		if p.Startup != nil {
+			times = p.Startup.UsedTimes()
+			times.Grace = 0
+			text += "; startup" + times.String()
+		}
+		all = append(all, text)
 	}
 	return all
 }

@@ -10,6 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/hopcheck/hopcheck/model"
 )
 
@@ -28,9 +30,14 @@ func TestParse(t *testing.T) {
 		"cd a && (timeout 5 check)":           {Command: "cd a && (timeout 5 check)"},
 		"test -f $(cat name)":                 {Command: "test -f $(cat name)"},
 		"(check)":                             {Command: "(check)"},
+		"(grace=15s)":                         {Times: Times{Grace: 15 * time.Second}},
+		"./startup.sh; startup-check":         {Command: "./startup.sh; startup-check"},
+		":1; startup (threshold=30)":          {Port: "1", Startup: &Probe{Port: "1", Times: Times{Threshold: 30}}},
+		"a; b (grace=1m); startup :2":         {Command: "a; b", Times: Times{Grace: time.Minute}, Startup: &Probe{Port: "2"}},
+		"startup test -f loaded":              {Startup: &Probe{Command: "test -f loaded"}},
 		"/app/check":                          {Command: "/app/check"},
 	} {
-		if got, err := Parse(text); got != want || err != nil {
+		if got, err := Parse(text); !cmp.Equal(got, want) || err != nil {
 			t.Errorf("%q: %+v, %v", text, got, err)
 		}
 	}
@@ -38,6 +45,7 @@ func TestParse(t *testing.T) {
 		"8088", "8088/health", ":http/health", ":0", ":70000", "billing:8088/health", "grpc://:9000", "GET /health",
 		"(period=30s)", ":8088/up period=30s", ":8088/up (period=30s", ":8088 ()", ":8088 (period=30)", ":8088 (period=0s)", ":8088 (grace=-1s)",
 		":8088 (period=1s, period=2s)", ":8088 (threshold=0)", ":8088 (period=25h)", "check (interval=30s)", "check (period 30s)",
+		"startup", "(grace=1m); startup (threshold=3)", ":1; startup (grace=1m)", ":1; startup billing:8088", "(grace=1m, delay=1m)",
 	} {
 		if got, err := Parse(text); err == nil {
 			t.Errorf("%q: want an error, got %+v", text, got)
@@ -108,6 +116,42 @@ func TestTimeOfRestart(t *testing.T) {
 	}
 }
 
+func TestStartupProbe(t *testing.T) {
+	const never = time.Hour
+	for name, c := range map[string]struct {
+		probe string
+		// Port 1 answers from loaded to dies, and port 2 only from loaded on.
+		loaded, dies, restart time.Duration
+	}{
+		"without one, a slow start is a failure": {":1", 50 * time.Second, never, 30 * time.Second},
+		"a slow start":                           {":1; startup (threshold=30)", 50 * time.Second, never, never},
+		"a start that never ends":                {":1; startup (period=5s, threshold=12)", never, never, time.Minute},
+		"a delay adds to its time":               {":1; startup (delay=1m)", never, never, 80 * time.Second},
+		"the liveness probe follows at once":     {":1; startup :2 (threshold=30)", 50 * time.Second, 0, 70 * time.Second},
+		"it is not sent again":                   {"startup :1 (threshold=30)", 50 * time.Second, time.Minute, never},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), never)
+			defer cancel()
+			began, got, joined := time.Now(), never, make(chan struct{})
+			close(joined)
+			dial := func(port string) (net.Conn, error) {
+				if now := time.Since(began); now < c.loaded || now > c.dies && port == "1" {
+					return nil, net.ErrClosed
+				}
+				conn, _ := net.Pipe()
+				return conn, nil
+			}
+			probe, err := Parse(c.probe)
+			w := Watcher{Probe: probe, Target: Target{Dial: dial}, Report: func(string, []model.Count, string) {}}
+			w.Run(WithSupervisor(ctx, Supervisor{Joined: joined, Restart: func() { got = time.Since(began).Truncate(time.Second) }}))
+			if got != c.restart || err != nil {
+				t.Errorf("%s: a restart after %v, want %v. %v", name, got, c.restart, err)
+			}
+		})
+	}
+}
+
 func TestTimesCanBeReadBack(t *testing.T) {
 	want := Times{Period: 90 * time.Second, Threshold: 7, Timeout: 1500 * time.Millisecond, Grace: 10 * time.Minute, Delay: time.Hour}
 	if got, err := Parse(":8088" + want.String()); got.Times != want || err != nil {
@@ -122,6 +166,8 @@ func TestPatienceOutlastsTheRestart(t *testing.T) {
 		":1 (period=1s, grace=1s)":      time.Minute,
 		":1 (period=30s, threshold=10)": time.Minute + 270*time.Second,
 		":1 (grace=2m, delay=1m)":       time.Minute + 150*time.Second,
+		"(grace=2m)":                    time.Minute + 90*time.Second,
+		":1; startup (threshold=30)":    time.Minute + 301*time.Second,
 		":1 (timeout=21s)":              time.Minute + 53*time.Second,
 	} {
 		probe, _ := Parse(text)

@@ -1,4 +1,5 @@
-// Package health restarts a process that fails its liveness probe, as the kubelet of Kubernetes does. All modes use it.
+// Package health restarts a process that fails its startup or liveness probe, as the kubelet of Kubernetes does, and knows its grace
+// period. All modes use it.
 //
 // probe.go reads and sends one probe, and times.go has its times. watch.go decides when a process is restarted, and checks.go for how
 // long a run waits for that.
@@ -24,7 +25,7 @@ const (
 	maxBodyBytes = 10 << 10
 )
 
-// Probe is a liveness probe. It has either Port or Command. The zero value stands for none.
+// Probe is a liveness probe. It has either Port or Command. With neither, it is never sent, but may have Startup and a grace period.
 type Probe struct {
 	Port string
 	// URL is for a GET at Port. If it is "", the probe only opens a TCP connection.
@@ -33,6 +34,22 @@ type Probe struct {
 	Command string
 	// Times are those that are stated: see [Probe.UsedTimes].
 	Times Times
+	// Startup must pass once before this probe is sent. It may be nil.
+	Startup *Probe `json:",omitempty"`
+}
+
+// IsSent reports whether the probe has a port or a command.
+func (p Probe) IsSent() bool { return p.Port != "" || p.Command != "" }
+
+// Sequence returns the probes that a process gets, one after the other.
+func (p Probe) Sequence() (all []Probe) {
+	if p.Startup != nil {
+		all = append(all, *p.Startup)
+	}
+	if p.IsSent() {
+		all = append(all, p)
+	}
+	return all
 }
 
 // looksLikeAddress also fits the usual mistakes, so that they get an error and do not run as a command.
@@ -42,8 +59,45 @@ var hasLooseTime = regexp.MustCompile(`[\s(]\w+=`)
 
 var localHosts = []string{"", "localhost", "127.0.0.1", "0.0.0.0", "::1"}
 
+// withStartup has the liveness probe and the startup probe of a text in its groups.
+var withStartup = regexp.MustCompile(`(?s)^(?:(.*);)?\s*startup\b([\s(].*)?$`)
+
 // Parse reads ":8088/health", "https://localhost:8443/health", ":8088", a shell command, or "". [Times] may follow in parentheses.
+// A startup probe comes last, as in ":8088/health; startup :8088/loaded (threshold=30)". If it has only times, it goes where the
+// liveness probe goes.
 func Parse(text string) (Probe, error) {
+	var startupText string
+	parts := withStartup.FindStringSubmatch(text)
+	if parts != nil {
+		text, startupText = parts[1], parts[2]
+	}
+	p, err := parseOne(text)
+	if err != nil {
+		return Probe{}, err
+	}
+	if !p.IsSent() && p.Times != (Times{Grace: p.Times.Grace}) {
+		return Probe{}, fmt.Errorf("%s has no probe before it. Want such as %s", strings.TrimSpace(text), exampleWithTimes)
+	}
+	if parts == nil {
+		return p, nil
+	}
+	startup, err := parseOne(startupText)
+	if !startup.IsSent() {
+		startup.Port, startup.URL, startup.Command = p.Port, p.URL, p.Command
+	}
+	switch {
+	case err != nil:
+		return Probe{}, fmt.Errorf("startup: %w", err)
+	case !startup.IsSent():
+		return Probe{}, errors.New(`startup has no probe. Want such as "startup :8088/loaded (threshold=30)"`)
+	case startup.Times.Grace != 0:
+		return Probe{}, errors.New(`grace is for each SIGTERM, so put it before startup, as in ":8088/health (grace=1m); startup (threshold=30)"`)
+	}
+	p.Startup = &startup
+	return p, nil
+}
+
+func parseOne(text string) (Probe, error) {
 	text, times, err := cutTimes(strings.TrimSpace(text))
 	if err != nil {
 		return Probe{}, err

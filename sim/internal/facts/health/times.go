@@ -17,7 +17,7 @@ type Times struct {
 	Period, Timeout time.Duration
 	// Threshold is how many failures in a row restart the process.
 	Threshold int
-	// Grace is the time between SIGTERM and the kill.
+	// Grace is the time between each SIGTERM and the kill.
 	Grace time.Duration
 	// Delay is for how long after a start no failure counts.
 	Delay time.Duration
@@ -77,9 +77,6 @@ func cutTimes(text string) (probe string, t Times, err error) {
 	if parts == nil || expectsCommand.MatchString(parts[1]) && !beginsWithTime.MatchString(parts[2]) {
 		return text, t, nil
 	}
-	if parts[1] == "" {
-		return "", t, fmt.Errorf("%s has no probe before it. Want such as %s", text, exampleWithTimes)
-	}
 	for one := range strings.SplitSeq(parts[2], ",") {
 		name, value, _ := strings.Cut(one, "=")
 		if err := t.set(strings.TrimSpace(name), strings.TrimSpace(value)); err != nil {
@@ -130,8 +127,16 @@ func (p Probe) UntilSIGTERM() time.Duration {
 	return t.Delay + time.Duration(t.Threshold)*max(t.Period, t.Timeout) + t.Timeout
 }
 
-// extraWait returns how much later than with the default times the probe may end a process.
+// LongestStart returns the time that the startup probe gives a process. It is 0 without one.
+func (p Probe) LongestStart() time.Duration {
+	if p.Startup == nil {
+		return 0
+	}
+	return p.Startup.UntilSIGTERM()
+}
+
+// extraWait returns how much longer than with the default times it may take to end a process, and to start the next.
 func (p Probe) extraWait() time.Duration {
 	usual := Probe{Command: p.Command}
-	return max(p.UntilSIGTERM()-usual.UntilSIGTERM(), 0) + max(p.Times.Grace-gracePeriod, 0)
+	return max(p.UntilSIGTERM()-usual.UntilSIGTERM(), 0) + max(p.Times.Grace-gracePeriod, 0) + p.LongestStart()
 }

@@ -38,8 +38,8 @@ type Watcher struct {
 	Target Target
 	// Report writes a note into the history.
 	Report func(op string, counts []model.Count, note string)
-	// StartTimeout stands for a startup probe, default 2 minutes. Until it is over, failures count only if the process has passed
-	// once or has joined its group.
+	// StartTimeout allows for a machine on which a process starts more slowly than in production, default 2 minutes. Until it is over,
+	// failures count only if the process has passed once or has joined its group.
 	StartTimeout time.Duration
 	// Sparse sends one probe a minute to a process that has been healthy for a minute. It is a shortcut for the quiet time.
 	Sparse bool
@@ -47,46 +47,84 @@ type Watcher struct {
 
 // Run probes the process until ctx ends, or until it has asked the [Supervisor] of ctx for a restart.
 func (w Watcher) Run(ctx context.Context) {
-	supervisor, _ := ctx.Value(supervisorKey{}).(Supervisor)
-	times, began := w.Probe.UsedTimes(), time.Now()
-	if supervisor.Restart == nil { // such a run must show that the probe can pass, and may be shorter than its period
+	s := watch{Watcher: w, began: time.Now()}
+	s.Supervisor, _ = ctx.Value(supervisorKey{}).(Supervisor)
+	for i, probe := range w.Probe.Sequence() {
+		s.isStartup = i == 0 && w.Probe.Startup != nil
+		if !s.repeat(ctx, probe) {
+			return
+		}
+	}
+}
+
+// watch is the state of [Watcher.Run].
+type watch struct {
+	Watcher
+	Supervisor
+	began time.Time
+	// isStartup says which probe is being sent, and hasStarted that its failures count.
+	isStartup, hasStarted bool
+}
+
+// repeat sends one probe again and again. It returns true if that is a startup probe, and has passed.
+func (w *watch) repeat(ctx context.Context, probe Probe) bool {
+	times := probe.UsedTimes()
+	if w.Restart == nil { // such a run must show that the probe can pass, and may be shorter than its period
 		times.Period = min(times.Period, Period)
 	}
-	startDeadline := began.Add(cmp.Or(w.StartTimeout, defaultStartTimeout))
-	timer := time.NewTimer(times.Period + phase)
+	first := times.Period + phase
+	if w.hasStarted { // the startup probe has just passed
+		first = phase
+	}
+	startDeadline := w.began.Add(cmp.Or(w.StartTimeout, defaultStartTimeout))
+	timer := time.NewTimer(first)
 	defer timer.Stop()
-	hasStarted := false
 	var passes, failures int // in a row
-	for failures < times.Threshold || supervisor.Restart == nil {
+	for failures < times.Threshold || w.Restart == nil {
 		select {
 		case <-ctx.Done():
-			return
+			return false
 		case <-timer.C:
 		}
 		timer.Reset(times.Period)
-		isDelayOver := time.Since(began) >= times.Delay
+		isDelayOver := time.Since(w.began) >= times.Delay
 		w.Report(model.ProbeSent, nil, "")
-		err := w.Probe.Check(ctx, w.Target)
+		err := probe.Check(ctx, w.Target)
 		if ctx.Err() != nil {
-			return
+			return false
 		}
-		hasStarted = hasStarted || err == nil || isClosed(supervisor.Joined) || !time.Now().Before(startDeadline)
-		if err == nil {
-			w.Report(model.Healthy, nil, "")
+		w.reportResult(err)
+		w.hasStarted = w.hasStarted || err == nil || isClosed(w.Joined) || !time.Now().Before(startDeadline)
+		switch {
+		case err == nil && w.isStartup && (isDelayOver || w.Restart == nil):
+			return true
+		case err == nil:
 			passes, failures = passes+1, 0
-		} else {
-			w.Report(model.Unhealthy, nil, err.Error())
+		case w.hasStarted && isDelayOver:
+			passes, failures = 0, failures+1
+		default:
 			passes = 0
-			if hasStarted && isDelayOver {
-				failures++
-			}
 		}
 		healthyFor := time.Duration(passes) * times.Period
 		if w.Sparse && healthyFor >= time.Minute && times.Period < time.Minute {
 			timer.Reset(time.Minute)
 		}
 	}
-	supervisor.Restart()
+	w.Restart()
+	return false
+}
+
+func (w *watch) reportResult(err error) {
+	switch {
+	case err == nil && w.isStartup:
+		w.Report(model.Healthy, nil, model.StartupProbe)
+	case err == nil:
+		w.Report(model.Healthy, nil, "")
+	case w.isStartup:
+		w.Report(model.Unhealthy, nil, model.StartupProbe+": "+err.Error())
+	default:
+		w.Report(model.Unhealthy, nil, err.Error())
+	}
 }
 
 func isClosed(c <-chan struct{}) bool {

@@ -12,16 +12,19 @@ import (
 
 func healthFlag(fl *pflag.FlagSet, probe *string) {
 	fl.StringVar(probe, "health", "", "liveness `probe` that restarts it in production: ':8088/health' for HTTP, ':8088' for TCP, "+
-		"or a shell command. Its times may follow: ':8088/health (period=30s, threshold=10, timeout=5s, grace=1m, delay=2m)'")
+		"or a shell command. Its times may follow: ':8088/health (period=30s, threshold=10, timeout=5s, grace=1m, delay=2m)', "+
+		"and a startup probe: ':8088/health; startup (threshold=30)'. '(grace=1m)' states only the time after each SIGTERM")
 }
 
 // checkHealth returns an error for a probe that cannot work. takesPort says that each replica gets its own $PORT.
 func checkHealth(text string, replicas int, takesPort bool) error {
 	secret.Learn(text)
 	probe, err := health.Parse(text)
-	if err == nil && probe.Port != "" && replicas > 1 && !takesPort {
-		err = fmt.Errorf("replicas share their ports, so only one can listen at %s. Use a command that finds the port by $%s",
-			probe.Port, hop.ReplicaEnv)
+	for _, sent := range probe.Sequence() {
+		if sent.Port != "" && replicas > 1 && !takesPort {
+			err = fmt.Errorf("replicas share their ports, so only one can listen at %s. Use a command that finds the port by $%s",
+				sent.Port, hop.ReplicaEnv)
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("health: %w", err)

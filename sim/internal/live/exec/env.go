@@ -38,6 +38,7 @@ type testEnv struct {
 
 // newTestEnv returns one that still needs setLogAndStopCallbacks, and then open or openInWorker.
 func newTestEnv(config *Config, start *StartOptions, waitBoard *waits.Board) *testEnv {
+	start.allowForStartupProbes(config)
 	return &testEnv{
 		config: config, startOptions: start, console: new(console), beganAt: clock.Real(), waitStatus: waitBoard,
 		jvms: new(quickstart.JVMs), reserveRecordIDs: new(recordIDAllocator).reserve,
@@ -141,7 +142,7 @@ func (e *testEnv) openInWorker(from *workerSetup) (end func(), err error) {
 
 // runsSharePorts reports whether two runs would need the same port. requestPort is "" if each life gets a free one.
 func (e *testEnv) runsSharePorts(requestPort string) bool {
-	hasFixedPort := requestPort != "" || e.config.hasHealthCheck() ||
+	hasFixedPort := requestPort != "" || e.config.healthProbes() != nil ||
 		slices.ContainsFunc(e.config.Members, func(m Member) bool { return m.Port != "" })
 	return hasFixedPort && e.startOptions.Isolation != sandbox.OwnNetwork || e.router.cannotIdentifyClientProcess()
 }

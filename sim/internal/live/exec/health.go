@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -8,23 +9,33 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 )
 
-// healthProbes returns the liveness probes of all programs.
-func (c *Config) healthProbes() (all []health.Probe) {
+// statedHealth returns the health checks of all programs.
+func (c *Config) statedHealth() (all []health.Probe) {
 	stated := []string{c.Hop.Health}
 	for _, m := range c.Members {
 		stated = append(stated, m.Health)
 	}
 	for _, text := range stated {
-		if probe, _ := health.Parse(text); probe != (health.Probe{}) { // the command line is checked
-			all = append(all, probe)
-		}
+		probe, _ := health.Parse(text) // the command line is checked
+		all = append(all, probe)
 	}
 	return all
 }
 
-// hasHealthCheck parses nothing, because a run asks many times a second.
-func (c *Config) hasHealthCheck() bool {
-	return c.Hop.Health != "" || slices.ContainsFunc(c.Members, func(m Member) bool { return m.Health != "" })
+// healthProbes returns those that are sent.
+func (c *Config) healthProbes() (all []health.Probe) {
+	for _, stated := range c.statedHealth() {
+		all = append(all, stated.Sequence()...)
+	}
+	return all
+}
+
+// allowForStartupProbes gives the programs as much time for their start as their startup probes do, unless the user has set that time.
+func (s *StartOptions) allowForStartupProbes(c *Config) {
+	longest := slices.MaxFunc(c.statedHealth(), func(a, b health.Probe) int { return cmp.Compare(a.LongestStart(), b.LongestStart()) })
+	if !c.hasFlag("start-timeout") {
+		s.Timeout = max(s.Timeout, longest.LongestStart())
+	}
 }
 
 // healthPorts returns the ports to which probes go.
@@ -50,7 +61,7 @@ func (s *StartOptions) healthStartTimeout() time.Duration { return 2 * s.startTi
 func (s *runSetup) progressTimeout() time.Duration {
 	start := s.startOptions
 	usual := s.timing().Patience(start.progressTimeout())
-	if !s.config.hasHealthCheck() {
+	if !s.healthChecks().AreSent() {
 		return usual
 	}
 	return s.healthChecks().Patience(max(usual, start.healthStartTimeout()+health.RestartDelay+engine.Grace+start.startTimeout()))
@@ -59,5 +70,5 @@ func (s *runSetup) progressTimeout() time.Duration {
 // awaitsFirstProbe reports whether the run without input must go on, to show whether the health check passes.
 func (p *runProgress) awaitsFirstProbe() bool {
 	const margin = 2 * time.Second
-	return p.setup.config.hasHealthCheck() && p.processes.isReadyForInput && time.Since(p.activity.readyForInputAt) < health.Period+margin
+	return p.setup.healthChecks().AreSent() && p.processes.isReadyForInput && time.Since(p.activity.readyForInputAt) < health.Period+margin
 }

@@ -42,7 +42,7 @@ func (r *waitDescriber) describeCurrentWait(s supervise.Status) waits.Wait {
 	case len(processes.terminating) > 0:
 		return waits.Wait{
 			For: "the program to end after SIGTERM",
-			Advice: fmt.Sprintf("The test kills it after %v, unless its health check states a grace period. "+
+			Advice: fmt.Sprintf("The test kills it after %v, unless --health states another grace period. "+
 				"A program that exits sooner shortens this", engine.Grace),
 		}
 	case awaitsMember:

@@ -25,7 +25,7 @@ type Process struct {
 	// Run does what the main function of the program does. It is called for each start. If it returns nil, its
 	// work is done, and it is not started again. After an error or a panic it is started again.
 	//
-	// At a SIGTERM, ctx ends. Run then has 30 seconds to return, and is started again even if it returns nil. At a
+	// At a SIGTERM, ctx ends. Run then has its grace period to return, and is started again even if it returns nil. At a
 	// simulated kill, ctx ends too. Deferred functions run, but nothing that they send arrives.
 	Run func(ctx context.Context, env Env) error
 }

@@ -10,7 +10,7 @@ const (
 	// the time for the end of a run, so that processes can finish their work.
 	Quiet  = 10 * time.Second
 	Settle = time.Second
-	// Grace is the time between asking a process to stop and killing it.
+	// Grace is the time between asking a process to stop and killing it, unless its health check states another.
 	Grace = 30 * time.Second
 	// UsualOutage is for how long a server is down by default. Many programs retry for a minute or two.
 	UsualOutage = 3 * time.Minute

@@ -1,8 +1,6 @@
 package run
 
 import (
-	"time"
-
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 )
@@ -16,7 +14,7 @@ func (s strike) Deploy(overlap bool) {
 		s.run.gate.leaving = append(s.run.gate.leaving, l)
 		close(l.replaced)
 	default:
-		s.run.retire(l, engine.Replaced, engine.Grace)
+		s.run.retire(l, engine.Replaced)
 	}
 }
 
@@ -25,13 +23,13 @@ func (r *run) roll(old, next *life) {
 	ended := make(chan struct{})
 	next.ends.add(func() { close(ended) })
 	engine.Rollout(next.progress.Joined(), ended)
-	r.control(old, func() { r.retire(old, engine.Replaced, engine.Grace) })
+	r.control(old, func() { r.retire(old, engine.Replaced) })
 }
 
 // retire asks a life to end. why becomes the note of that event.
-func (r *run) retire(l *life, why string, grace time.Duration) {
+func (r *run) retire(l *life, why string) {
 	if !l.over && !l.asked {
 		r.gate.record(l.tap, model.Event{Kind: model.Stop, Note: why})
-		r.ask(l, grace)
+		r.ask(l)
 	}
 }

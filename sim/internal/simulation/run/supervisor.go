@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/facts/health"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/servers/boundary"
@@ -122,7 +123,7 @@ func (r *replica) begin(number int) (*life, <-chan bool) {
 	ctx = health.WithSupervisor(ctx, health.Supervisor{
 		Joined: l.progress.Joined(),
 		Restart: func() {
-			r.run.control(l, func() { r.run.retire(l, model.FailedHealthCheck, r.run.world.Health.Grace(r.process.Name)) })
+			r.run.control(l, func() { r.run.retire(l, model.FailedHealthCheck) })
 		},
 	})
 	env := r.env(l, number)
@@ -311,7 +312,7 @@ func (r *run) crash(l *life, why string) {
 // stop asks a life to end, after the time that the fault says.
 func (r *run) stop(l *life, f schedule.Fault) {
 	if f.Action.For == 0 {
-		r.ask(l, engine.Grace)
+		r.ask(l)
 		return
 	}
 	r.gate.stopsUntil = max(r.gate.stopsUntil, time.Since(r.gate.start)+f.Action.For+time.Millisecond)
@@ -319,19 +320,19 @@ func (r *run) stop(l *life, f schedule.Fault) {
 		r.control(l, func() {
 			if !l.over && !r.gate.healed {
 				r.gate.record(l.tap, model.Event{Kind: model.Stop, Note: f.String()})
-				r.ask(l, engine.Grace)
+				r.ask(l)
 			}
 		})
 	})
 }
 
 // ask asks a life to end, and kills it after the grace period if it has not ended.
-func (r *run) ask(l *life, grace time.Duration) {
+func (r *run) ask(l *life) {
 	l.asked = true
 	r.probes.Stop(l.id)
 	l.cancel()
 	r.terminate(l)
-	time.AfterFunc(grace, func() {
+	time.AfterFunc(r.world.Health.Grace(props.HopOf(l.tap.Proc)), func() {
 		r.control(l, func() {
 			if !r.over {
 				r.crash(l, "grace period over")

@@ -74,7 +74,7 @@ type World struct {
 	EndWait time.Duration
 	// Quiet is how long it goes on if a fault has not struck. 0: [engine.Quiet].
 	Quiet time.Duration
-	// Health has the grace periods of the processes that fail their health check.
+	// Health has the grace periods of the programs.
 	Health health.Checks
 	// Probe, if set, can end the run before it has drained.
 	Probe *probe.Probe

@@ -30,7 +30,7 @@ func (a *access) watchHealth(ctx context.Context, variables []string, givenPort 
 		return
 	}
 	probe, _ := health.Parse(a.Health.Probe) // the command line is checked
-	if probe == (health.Probe{}) {
+	if probe.Sequence() == nil {
 		return
 	}
 	if a.Health.NoRestarts {

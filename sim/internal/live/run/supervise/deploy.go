@@ -17,7 +17,7 @@ func (r *run) deploy(l *life, overlap bool) {
 	if overlap && !r.NoOverlap {
 		close(l.replaced)
 	} else {
-		r.retire(l, engine.Replaced, engine.Grace)
+		r.retire(l, engine.Replaced)
 	}
 }
 
@@ -26,26 +26,26 @@ func (r *run) deploy(l *life, overlap bool) {
 // program that listens: it may have joined before it found its port taken. In production, it has its own machine.
 func (r *run) roll(old, next *life) {
 	engine.Rollout(next.joined, next.gone)
-	r.retire(old, engine.Replaced, engine.Grace)
+	r.retire(old, engine.Replaced)
 	<-old.gone
 	select {
 	case <-next.joined:
 		if r.Listens {
-			r.retire(next, engine.Replaced, engine.Grace)
+			r.retire(next, engine.Replaced)
 		}
 	case <-next.gone:
 	case <-time.After(engine.JoinIn):
-		r.retire(next, engine.Replaced, engine.Grace)
+		r.retire(next, engine.Replaced)
 	}
 }
 
 // retire asks a life to end. why becomes the note of that event.
-func (r *run) retire(l *life, why string, grace time.Duration) {
+func (r *run) retire(l *life, why string) {
 	if l.Alive() && r.stopping.Err() == nil {
 		r.own.Record(model.Event{Kind: model.Stop, Proc: l.replica, Life: l.number, Note: why})
 		l.retired.Store(true)
 		_ = l.cmd.Process.Signal(syscall.SIGTERM) // it may have ended by now
-		go l.killLate(grace)
+		go r.killLate(l)
 	}
 }
 

@@ -65,7 +65,7 @@ func (r *run) strike(l *life, line, peer string) (lsn string) {
 	r.mu.Unlock()
 	switch a.Do {
 	case schedule.Stop:
-		go l.killLate(engine.Grace)
+		go r.killLate(l)
 	case schedule.Pause:
 		l.signal(syscall.SIGSTOP)
 		_ = halt.Sleep(healing, a.For)
@@ -91,10 +91,10 @@ func (r *run) strike(l *life, line, peer string) (lsn string) {
 }
 
 // killLate kills a life that was asked to end, if it still runs after the grace period.
-func (l *life) killLate(grace time.Duration) {
+func (r *run) killLate(l *life) {
 	select {
 	case <-l.gone:
-	case <-time.After(grace):
+	case <-time.After(r.World.Profile().Health.Grace(props.HopOf(l.replica))):
 		l.kill("grace period over")
 	}
 }

@@ -35,6 +35,7 @@ type look struct {
 	refused    string          // the first refusal of a server, "" for none
 	exited     time.Duration   // when a process last ended by itself
 	exactUntil time.Duration   // see [exactTimeAfter]
+	shutdowns  shutdowns
 	collecting collecting
 	young      time.Duration
 	tracker    *engine.Tracker
@@ -104,6 +105,7 @@ func (l *look) apply(e *model.Event) {
 		l.exactUntil = max(l.exactUntil, e.At+exactTimeAfter(e))
 	}
 	l.collecting.apply(e)
+	l.shutdowns.apply(e, l.world.Hop.Health)
 	if l.refused == "" {
 		l.refused = refusal(e)
 	}

@@ -189,7 +189,7 @@ func (r *run) hear(l *life) {
 			// The volume of a replica belongs to one process at a time, as in a StatefulSet.
 			r.deploy(l, m.Overlap && (r.Program == nil || r.Program.Volumes.Paths == nil))
 		case proc.Unhealthy:
-			r.retire(l, model.FailedHealthCheck, r.World.Profile().Health.Grace(props.HopOf(l.replica)))
+			r.retire(l, model.FailedHealthCheck)
 		case proc.Joined:
 			close(l.joined)
 		case proc.Answers:

@@ -79,7 +79,7 @@ func TestOnlyAnIdleProgramGetsLongJumps(t *testing.T) {
 		},
 		true: {
 			{Kind: model.Reply, Op: "Fetch", Parts: records}, {Kind: model.Request, Op: "Produce"}, {Kind: model.Request, Op: "OffsetCommit"},
-			{Kind: model.Call, Op: "get", Outcome: model.NotDone}, {Kind: model.Stop}, {Kind: model.Start}, {Kind: model.Fault},
+			{Kind: model.Call, Op: "get", Outcome: model.NotDone}, {Kind: model.Start}, {Kind: model.Fault},
 		},
 	} {
 		for _, e := range events {

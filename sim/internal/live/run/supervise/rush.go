@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/facts/health"
 	"github.com/hopcheck/hopcheck/sim/internal/live/host/clock"
 	"github.com/hopcheck/hopcheck/sim/internal/live/run/proc"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
@@ -17,8 +19,6 @@ const exactAfterWork, exactBeforeEnd = 6 * time.Second, 3 * time.Second
 // heartbeats, empty fetches, and its own retries.
 func exactTimeAfter(e *model.Event) time.Duration {
 	switch {
-	case e.Kind == model.Stop:
-		return engine.Grace
 	case e.Kind == model.Pause: // another replica has only the last seconds of it to take over
 		f, _ := schedule.ParseFault(e.Note) // the note is from our own schedule
 		return f.Action.For + exactAfterWork
@@ -26,6 +26,28 @@ func exactTimeAfter(e *model.Event) time.Duration {
 		return exactAfterWork
 	}
 	return 0
+}
+
+// shutdowns has the end of the grace period of each process that runs after its SIGTERM. Timers are exact until then.
+type shutdowns map[model.Incarnation]time.Duration
+
+func (s *shutdowns) apply(e *model.Event, checks health.Checks) {
+	switch e.Kind {
+	case model.Stop:
+		if *s == nil {
+			*s = make(shutdowns)
+		}
+		(*s)[e.Incarnation()] = e.At + checks.Grace(props.HopOf(e.Proc))
+	case model.Exit, model.Crash:
+		delete(*s, e.Incarnation())
+	}
+}
+
+func (s shutdowns) until() (last time.Duration) {
+	for _, end := range s {
+		last = max(last, end)
+	}
+	return last
 }
 
 func writes(e *model.Event) bool { return schedule.Decides(e.Kind, e.Op) && e.Outcome != model.NotDone }
@@ -66,7 +88,7 @@ func (r *run) rushIfIdle() {
 	}
 	now := proc.Now() - r.Began
 	until, isAllowed := r.idleTimeAt(now)
-	next, begin := rush{r.look.exactUntil, until}, clock.Rush
+	next, begin := rush{max(r.look.exactUntil, r.look.shutdowns.until()), until}, clock.Rush
 	if r.FollowsClock {
 		begin = clock.LongRush
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/facts/health"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 )
 
@@ -68,6 +69,23 @@ func TestEventsThatNeedNoExactTimers(t *testing.T) {
 	} {
 		if c.event.At = c.at; c.onlyGoesOn(&c.event) != c.goesOn {
 			t.Errorf("%s: want %v", name, c.goesOn)
+		}
+	}
+}
+
+func TestTimersAreExactDuringShutdown(t *testing.T) {
+	checks := health.Checks{"billing": {Times: health.Times{Grace: time.Hour}}}
+	var s shutdowns
+	for _, step := range []struct {
+		e    model.Event
+		want time.Duration
+	}{
+		{model.Event{At: time.Second, Kind: model.Stop, Proc: "mailer/0", Life: 1}, 31 * time.Second},
+		{model.Event{At: time.Second, Kind: model.Stop, Proc: "billing/0", Life: 1}, time.Hour + time.Second},
+		{model.Event{At: 2 * time.Second, Kind: model.Exit, Proc: "billing/0", Life: 1}, 31 * time.Second},
+	} {
+		if s.apply(&step.e, checks); s.until() != step.want {
+			t.Errorf("after %s of %s: until %v, want %v", step.e.Kind, step.e.Proc, s.until(), step.want)
 		}
 	}
 }
