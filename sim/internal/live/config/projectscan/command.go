@@ -159,6 +159,9 @@ func (r *repository) migrate(p *program) (command, basis string) {
 			names = append(names, name)
 		}
 	}
+	if names != nil && p.env["NODE_ENV"] == "production" { // its tools and its settings are often only for development
+		return "env -u NODE_ENV npm run " + slices.Min(names), guess("a script of package.json, as a developer runs it")
+	}
 	if names != nil {
 		return "npm run " + slices.Min(names), guess("a script of package.json")
 	}

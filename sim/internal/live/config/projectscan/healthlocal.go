@@ -71,7 +71,7 @@ func (r *repository) withLocalPort(p *program, h healthCheck) healthCheck {
 	case moves && p.port == "" && p.replicas > 1:
 		h.Problem = "each replica gets another port"
 	case moves:
-		p.portIsForHealth = p.port == ""
+		p.portIsForHealth = p.portIsForHealth || p.port == ""
 		r.givePort(p, port)
 		port = p.port
 	case r.otherHasPort(p, port):

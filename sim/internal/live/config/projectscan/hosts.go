@@ -81,7 +81,7 @@ func (r *repository) stubs() (all []string) {
 		all = append(all, repo.Where(p.lacks, func(name string) bool {
 			return strings.HasSuffix(name, "_URL") && !noStub.MatchString(name) && !ofServer.MatchString(name)
 		})...)
-		all = append(all, r.realServices(p)...)
+		all = slices.Concat(all, r.realServices(p), r.serversInFlags(p))
 		r.noteOtherServers(p)
 		ofSettings := repo.Where(p.urls(), func(u address) bool { return strings.HasPrefix(u.scheme, "http") && !r.isReal(u.host) })
 		for _, u := range slices.Concat(ofSettings, p.urlsOfStructTags(), r.urlsOfOtherServices(p)) {

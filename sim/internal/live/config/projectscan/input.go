@@ -131,11 +131,11 @@ func (r *repository) routes(p *program) (all []string) {
 var (
 	noTopic      = whole(`(?i:true|false)|\d{0,5}|.*\$.*`)
 	ofOutput     = re(`(^|_)(OUT(PUT|GOING)?|PRODUCER?|SINK|TARGET|DLQ|DLT|DEAD)(_|$)`)
-	usesRegistry = re(`(?i)schema.?registry|franz-go/pkg/sr|apicurio|srclient|kafka-(avro|protobuf)-serializer`)
+	usesRegistry = re(`(?i)schema.?registry|franz-go/pkg/sr|apicurio|srclient|kafka-(avro|protobuf)-serializer|/schemas/ids/`)
 	listens      = re(`@(Kafka|Stream)Listener|@Incoming|(Event|Message)Pattern\(|eachMessage|eachBatch|\.(subscriber|agent|stream)\("|\.(Read|Fetch)Message\(|` +
 		`ConsumeClaim|PollFetches|\.Consume\(|[cC]onsumer\.consume\(|\.poll\(|KafkaConsumer\(`)
 	topicPattern = re(`[sS]ubscribe\((\[r?["']\^|pattern ?=|Pattern\.|\{\s*topics?: ?\[?/)|topicPattern ?=|ConsumeRegex\(`)
-	decodesAvro  = re(`(?i:avro)\w*\.(schemaless_reader|Unmarshal|Type|NewCodec)|DatumReader|Avro\w*Deserializer`)
+	decodesAvro  = re(`(?i:avro)\w*\.(schemaless_reader|Unmarshal|Type|NewCodec)|DatumReader|Avro\w*Deserializer|/schemas/ids/`)
 	// These have a name in a group.
 	readsHeader = re(`(?i)headers?(?:\(\)[^\n"']{0,16})?(?:\.get\(|\[|\.lastHeader\()["']([\w.-]+)["']|@Header\((?:\w+ ?= ?)?"([\w.-]+)"`)
 	readsField  = re(`[\w)\]]\[["'](\w+)["']\]`)

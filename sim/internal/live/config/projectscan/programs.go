@@ -24,6 +24,7 @@ type program struct {
 	lacks         []string        // variables that it needs
 	replaced      []string        // the variables and keys that had a real host
 	replicas      int
+	replicasBasis string // "" if they are from a compose file
 	port          string // at which other programs call it
 	// portIsForHealth says that only its health check needs port.
 	portIsForHealth bool
@@ -79,7 +80,9 @@ func (r *repository) findPrograms(only []string) error {
 	for _, p := range found {
 		r.add(p)
 	}
+	r.pods = r.deployed()
 	for _, p := range r.programs {
+		r.takeManifests(p)
 		r.readSettings(p)
 	}
 	if len(only) == 0 {

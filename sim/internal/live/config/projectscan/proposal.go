@@ -158,7 +158,7 @@ func (r *repository) linesOf(p *program, shared map[string][]*program) (all []li
 		all = append(all, r.open("command", "what starts "+p.name+" without a container, such as ./consumer"))
 	}
 	if p.replicas > 1 && p.port == "" { // only one process can listen there
-		all = append(all, line{"replicas", p.replicas, from(r.fileOf[p.service.Name])})
+		all = append(all, line{"replicas", p.replicas, cmp.Or(p.replicasBasis, from(r.fileOf[p.service.Name]))})
 	}
 	if port, err := strconv.Atoi(p.port); err == nil {
 		why := "other programs seem to call it here"
@@ -167,8 +167,7 @@ func (r *repository) linesOf(p *program, shared map[string][]*program) (all []li
 		}
 		all = append(all, line{"port", port, guess(why)})
 	}
-	if p.health.String() != "" {
-		health := p.health.line()
+	if health := p.health.line(); health.value != "" {
 		all = append(all, line{health.key, r.withoutRealHosts(p, health.key, health.value.(string)), health.comment})
 	}
 	used := repo.Where(databases, func(d database) bool { return r.uses(p, d) })

@@ -6,6 +6,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"github.com/hopcheck/hopcheck/sim/internal/live/config/projectscan/deployment"
 	"github.com/hopcheck/hopcheck/sim/internal/live/config/projectscan/repo"
 	"github.com/hopcheck/hopcheck/sim/internal/live/config/yamlfile"
 )
@@ -23,8 +24,9 @@ type repository struct {
 	leftOut         []string // files with a mistake
 	stubbed         []string // real hosts whose stubs have a port: see withLocalStubs
 	programs        []*program
-	allPrograms     []*program        // with those that are left out or use no Kafka
-	code            map[string]string // see codeOf
+	allPrograms     []*program                          // with those that are left out or use no Kafka
+	pods            map[*program][]deployment.Container // see deployed
+	code            map[string]string                   // see codeOf
 	ask             func(question string) string
 	stop            func(why error) // ends Propose
 }

@@ -51,13 +51,16 @@ type kind struct {
 	value repo.Pattern
 }
 
+var addressName = re(`(HOST(NAME)?|UR[LI]|DSN|ADDR(ESS)?|ENDPOINT|SERVER|BROKER|BOOTSTRAP|DATA_?SOURCE)S?$`)
+
 // kinds are all that is copied from a private file, beside switches, tiny numbers and the parts of an address.
 var kinds = []kind{
-	{re(`(HOST(NAME)?|UR[LI]|DSN|ADDR(ESS)?|ENDPOINT|SERVER|BROKER|BOOTSTRAP|DATA_?SOURCE)S?$`), isHosts},
+	{addressName, isHosts},
 	{re(`(^|_)PORT$|^PGPORT$`), whole(`\d{1,5}`)},
 	{re(`(_MS|MILLIS|SECOND|TIMEOUT|INTERVAL|DELAY|TTL|SIZE|BYTE|COUNT|LIMIT|RECORD|RETRIE|ATTEMPT|WORKER|THREAD|PARTITION)S?$`),
 		whole(`\d{1,9}(?i:ms|[smh]|[kmg]b)?`)},
 	{re(`(TOPIC|GROUP|(GROUP|KAFKA_CLIENT)_ID|DB|DATABASE|CATALOG|SCHEMA|COLLECTION|TABLE|BUCKET|REGION|USER(_ID)?|NAME|` +
+		`MODE|STRATEGY|POLICY|FORMAT|GUARANTEE|APPLICATION_ID|` +
 		`ENV|LEVEL|ACTIVE|PROTOCOL|MECHANISM|RESET|ACKS|SOURCE|SSL_?MODE|REPLICA_?SET|CHARSET|ENCODING|TIME_?ZONE)S?$`), isNames},
 	{re(`(SERIALIZER|DIALECT)$`), whole(`(?:[a-z]{1,15}\.)+(?:[A-Z][A-Za-z]{1,20}){1,3}(?:erializer|Dialect)`)},
 }

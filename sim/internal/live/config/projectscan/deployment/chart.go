@@ -15,10 +15,11 @@ type chart struct {
 	name      string
 	templates []string
 	values    object
+	data      configMaps
 }
 
 // inChart returns the containers of the chart in a folder, once for each file of values: any of them may be that of production.
-func inChart(tree *repo.Tree, dir string, invalid func(file string, err error)) (all []Container) {
+func inChart(tree *repo.Tree, dir string, plain configMaps, invalid func(file string, err error)) (all []Container) {
 	read := func(file string) object {
 		documents, err := parse(tree.Text(file))
 		if err != nil {
@@ -39,7 +40,16 @@ func inChart(tree *repo.Tree, dir string, invalid func(file string, err error)) 
 	}
 	defaults := read(valuesFiles[0])
 	for _, values := range valuesFiles {
-		c.values = merged(defaults, read(values))
+		c.values, c.data = merged(defaults, read(values)), make(configMaps)
+		for _, file := range tree.Containing(c.templates, hasConfigMap) {
+			documents, _ := c.resources(file, Unknown) // its variables are then unknown
+			c.data.add(documents)
+		}
+		for name, data := range plain {
+			if c.data[name] == nil {
+				c.data[name] = data
+			}
+		}
 		for _, file := range tree.Containing(repo.Named(c.templates, re(`^[^_].*\.ya?ml$`)), hasContainer) {
 			for _, found := range c.containersOf(file) {
 				if tree.IsFile(values) {
@@ -55,14 +65,15 @@ func inChart(tree *repo.Tree, dir string, invalid func(file string, err error)) 
 // containersOf renders a template twice, with two results for the functions that we lack. Its probes count if they are the same.
 func (c chart) containersOf(file string) []Container {
 	one, err := c.containersWith(file, "")
-	other, otherErr := c.containersWith(file, unknownResult)
+	other, otherErr := c.containersWith(file, Unknown)
 	if cmp.Or(err, otherErr) == nil && slices.EqualFunc(one, other, func(a, b Container) bool { return a.Probe == b.Probe }) {
 		for i := range one {
-			if one[i].Times != other[i].Times {
-				one[i].Times.Unknown = cmp.Or(other[i].Times.Unknown, "times")
-			}
+			one[i].takeUnknown(other[i])
 		}
 		return one
+	}
+	for i := range one {
+		one[i].Env = nil // parts of their values may be missing
 	}
 	if !strings.Contains(c.tree.Text(c.templates...), "livenessProbe") {
 		return one
@@ -70,19 +81,35 @@ func (c chart) containersOf(file string) []Container {
 	return []Container{{File: file, Name: c.name, Probe: Probe{Problem: "its template cannot be read without Helm"}}}
 }
 
-const unknownResult = "$unknown"
+// takeUnknown marks what depends on a function that we lack. other is from the rendering in which such a function returns [Unknown].
+func (c *Container) takeUnknown(other Container) {
+	if c.Times != other.Times {
+		c.Times.Unknown = cmp.Or(other.Times.Unknown, "times")
+	}
+	if c.StartupTimes != other.StartupTimes {
+		c.StartupTimes.Unknown = cmp.Or(other.StartupTimes.Unknown, "times")
+	}
+	if c.Startup != other.Startup {
+		c.Startup = Probe{Problem: "its template cannot be read without Helm"}
+	}
+	c.Env, c.Replicas = other.Env, other.Replicas
+}
 
 // unknownLine fits a line that stands for a whole block, such as the labels from a library chart.
-var unknownLine = re(`(?m)^ *\` + unknownResult + ` *$`)
+var unknownLine = re(`(?m)^ *\` + Unknown + ` *$`)
 
-func (c chart) containersWith(file, unknown string) (all []Container, err error) {
+func (c chart) resources(file, unknown string) ([]object, error) {
 	text, err := c.render(file, unknown)
 	if err != nil {
 		return nil, err
 	}
-	documents, err := parse(unknownLine.ReplaceAllString(text, ""))
+	return parse(unknownLine.ReplaceAllString(text, ""))
+}
+
+func (c chart) containersWith(file, unknown string) (all []Container, err error) {
+	documents, err := c.resources(file, unknown)
 	for _, document := range documents {
-		all = append(all, inResource(file, document)...)
+		all = append(all, c.data.inResource(file, document)...)
 	}
 	return all, err
 }

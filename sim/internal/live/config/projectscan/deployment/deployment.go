@@ -1,4 +1,4 @@
-// Package deployment finds the containers of Kubernetes manifests and Helm charts, with their liveness probes. It does not know
+// Package deployment finds the containers of Kubernetes manifests and Helm charts, with their probes, variables and replicas. It does not know
 // which program a container starts.
 package deployment
 
@@ -17,8 +17,14 @@ type Container struct {
 	// Command is a text for a shell, with the arguments.
 	Command string
 	Env     map[string]string
-	Probe   Probe
-	Times   Times
+	// Unread describes the sources of further variables, such as "a Secret".
+	Unread []string
+	// Probe is the liveness probe, and Startup the startup probe. Times has the grace period too.
+	Probe, Startup      Probe
+	Times, StartupTimes Times
+	// Replicas is 0 if the manifest has no number. Listens says that the container has a port.
+	Replicas int
+	Listens  bool
 	// OnlyValues says that it is from Helm values whose template is not in the repository.
 	OnlyValues bool
 }
@@ -34,8 +40,13 @@ var (
 // Containers returns those of a repository. It calls invalid for each file that may have a probe and cannot be parsed.
 func Containers(tree *repo.Tree, invalid func(file string, err error)) (all []Container) {
 	rendered := make(map[string]bool) // by the folder of a chart
+	data := make(configMaps)
+	for _, file := range tree.Containing(repo.Named(tree.Files, yamlFile), hasConfigMap) {
+		documents, _ := parse(tree.Text(file)) // it may be a template
+		data.add(documents)
+	}
 	for _, file := range repo.Named(tree.Files, re(`^Chart\.yaml$`)) {
-		found := inChart(tree, path.Dir(file), invalid)
+		found := inChart(tree, path.Dir(file), data, invalid)
 		all, rendered[path.Dir(file)] = append(all, found...), found != nil
 	}
 	for _, file := range tree.Containing(repo.Named(tree.Files, yamlFile), hasContainer) {
@@ -52,7 +63,7 @@ func Containers(tree *repo.Tree, invalid func(file string, err error)) (all []Co
 			if document["kind"] == nil && valuesFile.MatchString(file) {
 				all = append(all, inValues(file, document)...)
 			} else {
-				all = append(all, inResource(file, document)...)
+				all = append(all, data.inResource(file, document)...)
 			}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/internal/live/config/projectscan/repo"
@@ -18,7 +19,7 @@ var (
 )
 
 // inResource returns the containers of a resource of any kind.
-func inResource(file string, resource object) (all []Container) {
+func (data configMaps) inResource(file string, resource object) (all []Container) {
 	kind := asText(resource["kind"])
 	if skippedKind.MatchString(kind) || at(resource, "metadata", "annotations", "helm.sh/hook") != nil {
 		return nil
@@ -26,11 +27,11 @@ func inResource(file string, resource object) (all []Container) {
 	if kind == "Template" || strings.HasSuffix(kind, "List") {
 		parameters := byName(resource["parameters"], "value")
 		for _, item := range slices.Concat(asList(resource["objects"]), asList(resource["items"])) {
-			all = append(all, inResource(file, asObject(withParameters(item, parameters)))...)
+			all = append(all, data.inResource(file, asObject(withParameters(item, parameters)))...)
 		}
 		return all
 	}
-	all = below(file, "", nil, resource["spec"])
+	all = data.below(place{file: file}, resource["spec"])
 	for i := range all {
 		all[i].Workload = asText(at(resource, "metadata", "name"))
 		if len(all) > 1 {
@@ -42,7 +43,7 @@ func inResource(file string, resource object) (all []Container) {
 
 // inValues returns the containers that Helm values seem to describe. Those without a probe may get one from their template.
 func inValues(file string, values object) (all []Container) {
-	for _, c := range below(file, path.Base(path.Dir(file)), nil, values) {
+	for _, c := range configMaps(nil).below(place{file: file, name: path.Base(path.Dir(file))}, values) {
 		if c.Probe != (Probe{}) {
 			c.OnlyValues = true
 			all = append(all, c)
@@ -89,33 +90,52 @@ func byName(list any, field string) map[string]string {
 // structuralKey fits the keys that do not say which container is below them.
 var structuralKey = re(`^(spec|podSpec|template|containers?|deployment|values|probes)$`)
 
-// below finds containers by their keys, because each custom resource has them in another place. name and grace are the nearest
-// ones above.
-func below(file, name string, grace, value any) (all []Container) {
+// place has what a container gets from the nearest keys above it.
+type place struct {
+	file, name      string
+	grace, replicas any
+}
+
+// below finds containers by their keys, because each custom resource has them in another place.
+func (data configMaps) below(in place, value any) (all []Container) {
 	for _, item := range asList(value) {
-		all = append(all, below(file, name, grace, item)...)
+		all = append(all, data.below(in, item)...)
 	}
 	keys := asObject(value)
-	name = cmp.Or(asText(keys["name"]), name)
+	in.name = cmp.Or(asText(keys["name"]), in.name)
 	if keys[graceKey] != nil {
-		grace = keys[graceKey]
+		in.grace = keys[graceKey]
+	}
+	if keys["replicas"] != nil {
+		in.replicas = keys["replicas"]
 	}
 	_, statesProbe := keys["livenessProbe"] // a patch removes it with null
 	if statesProbe || asText(keys["image"]) != "" {
-		all = append(all, Container{
-			File: file, Name: name, Image: cmp.Or(asText(keys["image"]), asText(at(keys, "image", "repository"))),
-			Command: repo.Quoted(append(texts(keys["command"]), texts(keys["args"])...)...),
-			Env:     byName(keys["env"], "value"), Probe: livenessProbe(keys), Times: timesOf(keys["livenessProbe"], grace),
-		})
+		all = append(all, data.container(in, keys))
 	}
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		if structuralKey.MatchString(key) {
-			all = append(all, below(file, name, grace, keys[key])...)
+		if inner := in; structuralKey.MatchString(key) {
+			all = append(all, data.below(inner, keys[key])...)
 		} else if !skippedKey.MatchString(key) {
-			all = append(all, below(file, key, grace, keys[key])...)
+			inner.name = key
+			all = append(all, data.below(inner, keys[key])...)
 		}
 	}
 	return all
+}
+
+func (data configMaps) container(in place, keys object) Container {
+	c := Container{
+		File: in.file, Name: in.name, Image: cmp.Or(asText(keys["image"]), asText(at(keys, "image", "repository"))),
+		Command: repo.Quoted(append(texts(keys["command"]), texts(keys["args"])...)...), Env: data.variablesOf(keys),
+		Probe: probeOf(keys, "livenessProbe"), Times: timesOf(keys["livenessProbe"]),
+		Startup: probeOf(keys, "startupProbe"), StartupTimes: timesOf(keys["startupProbe"]),
+	}
+	c.Unread = data.unreadBy(keys)
+	c.Times.takeGrace(in.grace, keys)
+	c.Replicas, _ = strconv.Atoi(asText(in.replicas))
+	c.Listens = len(asList(keys["ports"])) > 0 || cmp.Or(c.Probe.Port, c.Startup.Port, probeOf(keys, "readinessProbe").Port) != ""
+	return c
 }
 
 func texts(list any) (all []string) {
@@ -125,8 +145,8 @@ func texts(list any) (all []string) {
 	return all
 }
 
-func livenessProbe(container object) Probe {
-	probe := asObject(container["livenessProbe"])
+func probeOf(container object, key string) Probe {
+	probe := asObject(container[key])
 	port := func(handler any) string {
 		stated := asText(at(handler, "port"))
 		return cmp.Or(byName(container["ports"], "containerPort")[stated], stated)

@@ -9,6 +9,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"github.com/hopcheck/hopcheck/sim/internal/facts/health"
+	"github.com/hopcheck/hopcheck/sim/internal/live/config/projectscan/repo"
 )
 
 // Times are those of a probe. A field that is 0 has the default of Kubernetes.
@@ -16,6 +17,8 @@ type Times struct {
 	health.Times
 	// Unknown names a setting whose value cannot be read, or is "".
 	Unknown string
+	// Doubt says why the grace period is a guess, or is "".
+	Doubt string
 	// Differ says that another container of the program has other times.
 	Differ bool
 }
@@ -32,6 +35,9 @@ func (t Times) For(p Probe) (times health.Times, doubt string) {
 	if p.Command != "" && times.Timeout <= health.CommandTimeout { // less is too short while runs share the cores
 		times.Timeout = 0
 	}
+	if p == (Probe{}) {
+		times = health.Times{Grace: times.Grace}
+	}
 	if _, err := health.Parse(p.String() + times.String()); err != nil {
 		return health.Times{}, "no test can use its times" + times.String()
 	}
@@ -40,6 +46,8 @@ func (t Times) For(p Probe) (times health.Times, doubt string) {
 		doubt = "the value of its " + t.Unknown + " is unknown"
 	case t.Differ:
 		doubt = "other containers of the program have other times"
+	default:
+		doubt = t.Doubt
 	}
 	return times, doubt
 }
@@ -49,30 +57,72 @@ const graceKey = "terminationGracePeriodSeconds"
 // shortestGrace is what the kubelet gives a container at least.
 const shortestGrace = 2 * time.Second
 
-// timesOf returns those of a livenessProbe. graceOfPod is nil if the pod states none.
-func timesOf(probe, graceOfPod any) (t Times) {
-	number := func(key string, value any) int {
-		n, err := strconv.ParseInt(asText(value), 10, 32)
-		if value != nil && (err != nil || n < 0) {
-			t.Unknown = cmp.Or(t.Unknown, key)
-			return 0
-		}
-		return int(n)
-	}
-	seconds := func(key string) time.Duration { return time.Duration(number(key, at(probe, key))) * time.Second }
+// timesOf returns those of a probe, without a grace period.
+func timesOf(probe any) (t Times) {
+	seconds := func(key string) time.Duration { return t.seconds(key, at(probe, key)) }
 	t.Period = seconds("periodSeconds")
-	t.Threshold = number("failureThreshold", at(probe, "failureThreshold"))
+	t.Threshold = t.number("failureThreshold", at(probe, "failureThreshold"))
 	t.Timeout = seconds("timeoutSeconds")
 	t.Delay = seconds("initialDelaySeconds")
-	grace := at(probe, graceKey)
-	if grace == nil {
-		grace = graceOfPod
-	}
-	t.Grace = time.Duration(number(graceKey, grace)) * time.Second
-	if t.Grace > 0 || asText(grace) == "0" {
-		t.Grace = max(t.Grace, shortestGrace)
-	}
 	return t
+}
+
+func (t *Times) number(key string, value any) int {
+	n, err := strconv.ParseInt(asText(value), 10, 32)
+	if value != nil && (err != nil || n < 0) {
+		t.Unknown = cmp.Or(t.Unknown, key)
+		return 0
+	}
+	return int(n)
+}
+
+func (t *Times) seconds(key string, value any) time.Duration {
+	return time.Duration(t.number(key, value)) * time.Second
+}
+
+// takeGrace sets the time from SIGTERM to SIGKILL. The kubelet runs the preStop hook before SIGTERM, and counts it towards the grace
+// period. ofPod is nil if the pod states none.
+func (t *Times) takeGrace(ofPod any, container object) {
+	ofProbe := at(container, "livenessProbe", graceKey)
+	if ofProbe != nil && asText(ofProbe) != asText(ofPod) {
+		t.Doubt = "its probe has another grace period than its pod"
+	}
+	t.Grace = t.seconds(graceKey, ofPod)
+	isStated := t.Grace > 0 || asText(ofPod) == "0"
+	if hook := t.preStop(at(container, "lifecycle", "preStop")); isStated {
+		t.Grace = max(t.Grace-hook, shortestGrace)
+	} else if hook > 0 {
+		t.Grace = max(health.Probe{}.UsedTimes().Grace-hook, shortestGrace)
+	}
+}
+
+var (
+	// sleepCommand has its time in a group.
+	sleepCommand = re(`(?:^|[\s;&/])sleep ([\d.]+[smh]?)(?:$|[\s;&])`)
+	onlySleeps   = re(`^((\S*/)?(ba|a)?sh -\w*c )?(\S*/)?sleep [\d.]+[smh]?;?$`)
+	sendsSignal  = re(`\b(p?kill|killall)\b`)
+)
+
+// preStop returns for how long a hook sleeps before the program gets SIGTERM.
+func (t *Times) preStop(hook any) (all time.Duration) {
+	if sleep := at(hook, "sleep"); sleep != nil {
+		return t.seconds("preStop", at(sleep, "seconds"))
+	}
+	command := strings.TrimSpace(strings.Join(texts(at(hook, "exec", "command")), " "))
+	if len(asObject(hook)) > 0 && !onlySleeps.MatchString(command) {
+		t.Doubt = "the test does not run its preStop hook, which may take more of the grace period"
+	}
+	if signal := sendsSignal.Compiled().FindStringIndex(command); signal != nil {
+		command = command[:signal[0]]
+	}
+	for _, text := range repo.Groups(sleepCommand, command) {
+		d, err := time.ParseDuration(text)
+		if err != nil {
+			d, _ = time.ParseDuration(text + "s") // else the hook fails at once
+		}
+		all += d
+	}
+	return all
 }
 
 // dockerDefaults differ from those of Kubernetes.
