@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/live/runtimes/printed"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/play/input"
+	"github.com/hopcheck/hopcheck/sim/internal/util/logline"
 )
 
 // startupAdvisor tells the user what the program did in a discovery run, and which flag is most likely missing.
@@ -38,9 +39,16 @@ func (a *startupAdvisor) errorLinesOrAllOutput(output []string) []string {
 	return output
 }
 
-// describeRunSoFar is describeRun for a run that goes on.
+// describeRunSoFar is describeRun for a run that goes on. It is "" for a program that may only start slowly: if it never takes input, the
+// error at the end has its output.
 func (a *startupAdvisor) describeRunSoFar() string {
-	return strings.ReplaceAll(a.describeRun(a.readProgramOutput(), ""), "\n", "\n  ")
+	output := a.readProgramOutput()
+	hasLoggedError := slices.ContainsFunc(output, func(line string) bool { return logline.IsError(logline.Message(line)) })
+	unreached := append(failedConnectionsInLog(output), a.setup.startOptions.Guard.Missed()...)
+	if !hasLoggedError && len(unreached) == 0 && a.bestAdvice(output, nil) == "" {
+		return ""
+	}
+	return strings.ReplaceAll(a.describeRun(output, ""), "\n", "\n  ")
 }
 
 // describeRun returns the last output of the program, what it did, and advice.

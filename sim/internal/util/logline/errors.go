@@ -16,6 +16,8 @@ var (
 		`\.\.\. \d+ |goroutine \d|\S+\.go:\d+( \+0x\w+)?$|[\W_]*$)`)
 	// setup are the settings that Java's clients list, and the remarks of their logger.
 	setup = regexp.MustCompile(`^([\w.]+ = |SLF4J)`)
+	// ofOwnNetwork is what Netty warns of because the network of a run has only a loopback device. It takes random bytes instead.
+	ofOwnNetwork = regexp.MustCompile(`Failed to find a usable hardware address`)
 )
 
 // Level returns the first letter of the level of a line, or "".
@@ -39,5 +41,5 @@ func IsError(text string) bool {
 	if l := Level(plain); l != "" && l != "W" {
 		return !IsRoutine(plain)
 	}
-	return alarm.MatchString(plain) && !IsFrame(text) && !setup.MatchString(text)
+	return alarm.MatchString(plain) && !IsFrame(text) && !setup.MatchString(text) && !ofOwnNetwork.MatchString(text)
 }

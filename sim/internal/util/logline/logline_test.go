@@ -74,3 +74,10 @@ func TestCutLeavesNoPartOfPassword(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestWarningAboutOwnNetworkIsNoError(t *testing.T) {
+	const netty = "WARN i.n.u.internal.MacAddressUtil : Failed to find a usable hardware address from the network interfaces"
+	if IsError(Message(netty)) || !IsError(Message("WARN i.n.Other : Failed to find a usable broker")) {
+		t.Error("want only the second warning to be an error")
+	}
+}
