@@ -12,20 +12,7 @@ import (
 // TestAdviceOnAutomaticCommits has a program with librdkafka that is killed between a commit and the put of its two records.
 func TestAdviceOnAutomaticCommits(t *testing.T) {
 	run := func(at, commit string, then ...string) *model.History {
-		text := `1 1s world/0 life 1 reply Produce 1 done [in/0 @0 {@0 id=4700000001} {@1 id=4700000002}]
-2 1s p/0 life 1 request ApiVersions 1 setting="client=librdkafka"
-3 1s p/0 life 1 reply Fetch 1 done [in/0 {@0 id=4700000001} {@1 id=4700000002}]
-`
-		events := strings.Split(strings.Join(append([]string{commit}, then...), "\n"), "\n")
-		for i, e := range events {
-			text += fmt.Sprintf("%d %s p/0 life 1 %s\n", i+4, at, strings.ReplaceAll(e, "OF", fmt.Sprint("of=", i+3)))
-		}
-		h, err := model.Read(strings.NewReader(text))
-		if err != nil {
-			t.Fatal(err)
-		}
-		h.Append(props.Delivery{Topic: "in", Group: "g", Reference: new(props.Reference)}.Note(h))
-		return h
+		return runOfClient(t, "librdkafka", at, append([]string{commit}, then...)...)
 	}
 	from := func(source string) string {
 		return strings.Replace(commitsBoth, "group=g", fmt.Sprintf("source=%q group=g", source), 1)
@@ -49,4 +36,45 @@ func TestAdviceOnAutomaticCommits(t *testing.T) {
 			t.Errorf("%s:\n%s", name, s.Text(120))
 		}
 	}
+}
+
+// TestTimerShowsWhileIdle has a commit without a line, which comes late enough for a timer.
+func TestTimerShowsWhileIdle(t *testing.T) {
+	const idle = "10s: request Fetch 2\n300s: request Fetch 3"
+	for name, c := range map[string]struct {
+		client, end string
+		advises     bool
+	}{
+		"no commit while idle":            {"kafka-python", idle, false},
+		"the run ends too soon":           {"kafka-python", "10s: request Fetch 2\n20s: request Fetch 3", true},
+		"the timer commits again":         {"kafka-python", "10s: request Fetch 2\n296s: request OffsetCommit 2\n300s: request Fetch 3", true},
+		"a timer that needs a new offset": {"librdkafka", idle, true},
+	} {
+		calm := runOfClient(t, c.client, "6s", commitsBoth, call("put", "b/1", 0, 1))
+		s := Tell(runOfClient(t, c.client, "6s", commitsBoth, "crash", c.end), lost, calm)
+		if s.Cause == nil || strings.Contains(s.Cause.Setting, "automatic") != c.advises {
+			t.Errorf("%s:\n%s", name, s.Text(120))
+		}
+	}
+}
+
+// runOfClient has two records that are delivered, and then some events at one time. One that begins with its own time is of the next life.
+func runOfClient(t *testing.T, client, at string, events ...string) *model.History {
+	text := `1 1s world/0 life 1 reply Produce 1 done [in/0 @0 {@0 id=4700000001} {@1 id=4700000002}]
+2 1s p/0 life 1 request ApiVersions 1 setting="client=` + client + `"
+3 1s p/0 life 1 reply Fetch 1 done [in/0 {@0 id=4700000001} {@1 id=4700000002}]
+`
+	for i, e := range strings.Split(strings.Join(events, "\n"), "\n") {
+		if own, rest, found := strings.Cut(e, "s: "); found {
+			text += fmt.Sprintf("%d %ss p/0 life 2 %s\n", i+4, own, rest)
+		} else {
+			text += fmt.Sprintf("%d %s p/0 life 1 %s\n", i+4, at, strings.ReplaceAll(e, "OF", fmt.Sprint("of=", i+3)))
+		}
+	}
+	h, err := model.Read(strings.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Append(props.Delivery{Topic: "in", Group: "g", Reference: new(props.Reference)}.Note(h))
+	return h
 }

@@ -59,6 +59,7 @@ var mistakes = []mistake{
 	{"renames", cause.NewGroup, renames, []string{"the same group ID"}, "behind this record"},
 	{"shares", cause.SharedGroup, shares, []string{"its own group ID"}, "never gets the record, because it shares the group billing"},
 	{"skipsKnown", cause.SkipsCommit, skipsKnown, []string{"also if you skip it"}, "log: known: 47"},
+	{"loadsSlowly", cause.SlowStart, loadsSlowly, []string{"startup probe"}, "it first passes after 50s"},
 	{"pingsOnce", cause.FailedStart, pingsOnce, []string{"Exit the process"}, "never tries Produce labels"},
 	{"loadsOnce", cause.FailedStart, loadsOnce, []string{"Exit the process"}, "never tries Produce labels"},
 	{"idles", cause.Stalls, idles, []string{"Exit the process"}, "Produce labels fails. program/"},

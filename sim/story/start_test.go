@@ -3,7 +3,9 @@ package story_test
 import (
 	"context"
 	"log"
+	"net/http"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -50,6 +52,24 @@ func loadsOnce(cure string) sim.Hop {
 			return each(func(job) {}).Run(ctx)
 		}
 		return j.Err
+	}
+	return h
+}
+
+// loadsSlowly joins its group at once, but opens its port and begins its work only after 45 s.
+func loadsSlowly(cure string) sim.Hop {
+	h := each(job.label)
+	if h.Health = ":8088"; cure != uncured {
+		h.Health += "; startup (threshold=30)"
+	}
+	h.Run = func(ctx context.Context) error {
+		loaded, cancel := context.WithTimeout(ctx, 45*time.Second)
+		defer cancel()
+		context.AfterFunc(loaded, func() { _ = http.ListenAndServe(":8088", nil) })
+		return each(func(j job) {
+			<-loaded.Done()
+			j.label()
+		}).Run(ctx)
 	}
 	return h
 }

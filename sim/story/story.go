@@ -16,6 +16,8 @@ type Story struct {
 	// Missing is the Seq of a write that the record lacks, in the history Usual, or 0. Its line is the next best place.
 	Missing int64          `json:"-"`
 	Usual   *model.History `json:"-"`
+	// WhyNoLine is a sentence for a story in which no step has a line of code. It is "" if none was looked for.
+	WhyNoLine string `json:"why_no_line,omitempty"`
 	// Hop is the program at fault in a pipeline, if that is known. Blame says what it does.
 	Hop   string `json:"hop,omitempty"`
 	Blame string `json:"blame,omitempty"`

@@ -68,24 +68,12 @@ func (c *Cause) OrText() string {
 	return fmt.Sprintf(" The history also fits %q.", c.Or.Name)
 }
 
-// Line says where the program takes the decisive step, or returns "". After a call that has failed, it also names the commit. If that
-// step has no line of the program, it names that of another step that shows the cause.
+// Line says where the program takes the decisive step, or why that is not known. After a call that has failed, it also names the
+// commit. If that step has no line of the program, it names that of another step that shows the cause. It is "" if no line was looked for.
 func (s *Story) Line() string {
 	i := slices.IndexFunc(s.Lines, func(l Line) bool { return l.Seq == s.Decisive && l.Seq != 0 })
-	if i < 0 {
-		return ""
-	}
-	if own := func(l Line) bool { return l.Marked && l.Source != "" && l.Source != model.Background }; !own(Line{Marked: true, Source: s.Lines[i].Source}) {
-		text, why := "none", ""
-		if s.Lines[i].Source == model.Background {
-			why = fmt.Sprintf(". %q comes from %s of the client or framework.", s.Lines[i].step(), model.Background)
-		}
-		if other := slices.IndexFunc(s.Lines, own); other >= 0 {
-			text = strings.ReplaceAll(s.Lines[other].Source, model.CalledFrom, ", called from ") + ", for " + s.Lines[other].step()
-		} else if why == "" {
-			return ""
-		}
-		return text + why
+	if i < 0 || !s.Lines[i].hasOwnSource() {
+		return s.lineInstead(i)
 	}
 	text := strings.ReplaceAll(s.Lines[i].Source, model.CalledFrom, ", called from ")
 	for _, l := range s.Lines[i+1:] {
@@ -95,6 +83,34 @@ func (s *Story) Line() string {
 		}
 	}
 	return text
+}
+
+func (l Line) hasOwnSource() bool { return l.Source != "" && l.Source != model.Background }
+
+// lineInstead is Line if the decisive step has none. decisive is its index, or -1.
+func (s *Story) lineInstead(decisive int) string {
+	inBackground := func(l Line) string {
+		return fmt.Sprintf(". %q comes from %s of the client or framework.", l.step(), model.Background)
+	}
+	if decisive >= 0 {
+		why := ""
+		if s.Lines[decisive].Source == model.Background {
+			why = inBackground(s.Lines[decisive])
+		}
+		if other := slices.IndexFunc(s.Lines, func(l Line) bool { return l.Marked && l.hasOwnSource() }); other >= 0 {
+			return strings.ReplaceAll(s.Lines[other].Source, model.CalledFrom, ", called from ") + ", for " + s.Lines[other].step() + why
+		}
+		if other := slices.IndexFunc(s.Lines, func(l Line) bool { return l.Marked && l.Source == model.Background }); other >= 0 {
+			why = cmp.Or(why, inBackground(s.Lines[other]))
+		}
+		if why != "" {
+			return "none" + why
+		}
+	}
+	if s.WhyNoLine == "" {
+		return ""
+	}
+	return "none. " + s.WhyNoLine
 }
 
 // step returns the name of a step without its result.

@@ -45,9 +45,24 @@ func (e failureExplainer) explain(f *Failure) {
 	}
 	if runner.Locate != nil && (f.Story != nil || runner.Exact) { // a simulation always ends with the run that failed
 		runner.Locate(f, baseline)
+		located := f.Story
 		f.Story = e.explainViolation(f.Schedule, f.Result.History, f.Broken[0], baseline)
+		sayWhyNoLine(f.Story, located)
 	}
 	recordFailure(f.Result.History, f.Broken[0], baseline)
+}
+
+// sayWhyNoLine completes a story that was told again. The search for lines may have left its reason in the earlier one.
+func sayWhyNoLine(s, earlier *story.Story) {
+	switch {
+	case s == nil || s.Line() != "":
+	case s.Decisive == 0:
+		s.WhyNoLine = "The mistake is in no single request, but in a setting or in a step that is missing."
+	case earlier != nil && earlier.WhyNoLine != "":
+		s.WhyNoLine = earlier.WhyNoLine
+	default:
+		s.WhyNoLine = "The test has not seen one line of the program wait for the marked steps."
+	}
 }
 
 // baselineFor returns runs without faults to compare a run of s with. In a simulation, the first one has the same input.

@@ -62,6 +62,7 @@ var atRisk = map[string]string{
 	OneBehind:          lastingLag,
 	WaitsAtGap:         lastingLag,
 	SkipsCommit:        lastingLag,
+	SlowStart:          "The process can be restarted for ever, without any work.",
 	FailedStart:        "After one failed start, the process can leave all its records undone.",
 	Stops:              stuckProcess,
 	Stalls:             stuckProcess,
@@ -93,11 +94,14 @@ var atRiskInBatches = choices{
 
 // addRisk puts what is at risk before the cure.
 func (f *Finding) addRisk(c *failure) {
-	inBatches := ""
-	if f.Name == CommitsFirst {
-		inBatches, _ = atRiskInBatches.first(c)
+	special := ""
+	switch {
+	case f.Name == CommitsFirst:
+		special, _ = atRiskInBatches.first(c)
+	case f.Name == GivesUp && len(f.Steps) > 0 && lasts(f.Steps[0]):
+		special = "Each record that a server refuses can be lost."
 	}
-	f.Cure = strings.TrimSpace(cmp.Or(inBatches, AtRisk(f.Name)) + " " + f.Cure)
+	f.Cure = strings.TrimSpace(cmp.Or(special, AtRisk(f.Name)) + " " + f.Cure)
 }
 
 // AtRisk returns the usual first sentence of the cures of a cause.

@@ -11,10 +11,11 @@ import (
 // The facts of this file show whether a program waits for its writes.
 
 var (
-	sendsInBackground  = ofLoss((*loss).sendsInBackground)
-	sendsSeveralAtOnce = ofLoss((*loss).sendsSeveral)
-	mayNotAwaitProduce = allOf(lacksProduce, ofLoss(func(l *loss) bool { return l.waiter() == "" }), not(waitsForLateResponse))
-	mayNeverHaveSent   = allOf(writeNeverTried, ofLoss(func(l *loss) bool { return l.death() == nil }))
+	sendsInBackground    = ofLoss((*loss).sendsInBackground)
+	requestsInBackground = ofLoss(func(l *loss) bool { return l.write.Op == model.HTTP && l.waiter() == model.Background })
+	sendsSeveralAtOnce   = ofLoss((*loss).sendsSeveral)
+	mayNotAwaitProduce   = allOf(lacksProduce, ofLoss(func(l *loss) bool { return l.waiter() == "" }), not(waitsForLateResponse))
+	mayNeverHaveSent     = allOf(writeNeverTried, ofLoss(func(l *loss) bool { return l.death() == nil }))
 
 	mayBeInProducerBuffer = allOf(lacksProduce, ofLoss(func(l *loss) bool { return l.sendsSeveral() || l.waiter() == model.Background }))
 )

@@ -33,6 +33,7 @@ const (
 	Poison          = "a poison record"
 	Stops           = "a consumer that stops while its process lives"
 	FailedStart     = "lives on after a failed start"
+	SlowStart       = "restarted while it starts"
 	SkipsCommit     = "no commit for a skipped record"
 	WipesAtStart    = "removes its data at each start"
 	StartsAtEnd     = "starts at the end"
@@ -145,6 +146,8 @@ var All = []Cause{
 	{WaitsAtGap, "Do not expect consecutive offsets. Keep the offsets that were delivered, and commit up to the first of them " +
 		"that is not finished."},
 	{SkipsCommit, "Commit or store the offset of a record also if you skip it."},
+	{SlowStart, "Give it a startup probe that allows for its whole start. If production has one, state that too, " +
+		"as in --health ':8088/health; startup (threshold=30)'."},
 	{FailedStart, "Exit the process if a step of its start fails, or repeat that step until it works. Take no records before that."},
 	{Stops, "Exit the process when its consumer stops, so that it is started again."},
 	{Stalls, "Exit the process after an error from which it does not recover, so that it is started again."},

@@ -14,17 +14,25 @@ func (f *Finding) addSetting(c *failure) {
 	}
 	h, proc := c.Run.History, f.Steps[0].Proc
 	framework := frameworkOf(h, proc)
+	if framework == "" && usesSpring(c, proc) {
+		framework = spring
+	}
 	if write := cmp.Or(c.Missing().First(), c.Extra().First()); write != nil && write.Op == "Produce" && byRelay(c, write) {
 		framework = relay
 	}
-	for _, row := range frameworkCures {
-		if row.framework == framework && (row.cause == f.Name || row.cause == f.Or) && (row.fits == nil || row.fits(f.Steps[0])) {
-			f.Client, f.Setting, f.Cure = framework, row.setting, cmp.Or(row.cure, f.Cure)
-			return
+	for _, name := range []string{f.Name, f.Or} {
+		for _, row := range frameworkCures {
+			if row.framework == framework && row.cause == name && (row.fits == nil || row.fits(f.Steps[0])) {
+				if f.Client == "" {
+					f.Cure = cmp.Or(row.cure, f.Cure)
+				}
+				f.Client, f.Setting = framework, strings.TrimSpace(f.Setting+" "+row.setting)
+				break
+			}
 		}
 	}
-	hidden := framework != "" && framework != relay                          // its users do not call the client
-	if hidden || f.blamesOwnCode || f.Name == GivesUp && lasts(f.Steps[0]) { // the setting for that cause tries for ever
+	hidesClient := framework != "" && framework != relay // its users do not call the client
+	if f.Client != "" || hidesClient || f.blamesOwnCode {
 		return
 	}
 	for _, name := range []string{f.Name, f.Or} {
@@ -100,13 +108,10 @@ var clientCures = []struct{ client, cause, setting string }{
 	{model.KafkaJS, NoFlush, "By default, a whole batch is committed when eachBatch returns. To leave it early, set " +
 		"eachBatchAutoResolve: false, and call resolveOffset for each finished record."},
 
-	{model.JavaClient, CommitsFirst, "With Spring Kafka, finish the work before the listener returns. " + ifAutomatic +
-		"as by default without Spring, the next poll can commit records: set enable.auto.commit=false, and call commitSync() when all their " +
-		"work is done."},
+	{model.JavaClient, CommitsFirst, ifAutomatic + "as by default, the next poll can commit records. Then set enable.auto.commit=false, " +
+		"and call commitSync() when all their work is done."},
 	{model.JavaClient, NoWait, "send only buffers a record, and flush throws nothing if it is refused. Call send(...).get() " +
-		"before you commit or poll again; with Spring's KafkaTemplate, before the listener returns."},
-	{model.JavaClient, GivesUp, "Spring Kafka's DefaultErrorHandler skips a record after its last try. If it makes these tries, define that bean with " +
-		"new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS)."},
-	{model.JavaClient, WeakAcks, "Before Kafka 3.0, the default is acks=1. Set acks=all, or in Spring Boot spring.kafka.producer.acks=all."},
+		"before you commit or poll again."},
+	{model.JavaClient, WeakAcks, "Before Kafka 3.0, the default is acks=1. Set acks=all."},
 	{model.JavaClient, NoFlush, "Buffered records are dropped at exit. Call producer.flush() before you commit or close the consumer."},
 }

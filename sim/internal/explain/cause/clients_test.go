@@ -14,16 +14,7 @@ const repository = "../../../../"
 // TestClientCuresAreTested wants a schedule for each row. `.ci/check cures more/cures` plays all schedules in these folders.
 func TestClientCuresAreTested(t *testing.T) {
 	for _, c := range clientCures {
-		programs := []string{c.client}
-		if strings.HasPrefix(c.setting, "Spring") {
-			programs = nil
-		}
-		if strings.Contains(c.setting, "Spring") {
-			programs = append(programs, "Spring")
-		}
-		for _, program := range programs {
-			wantSchedules(t, program, c.cause, 1)
-		}
+		wantSchedules(t, c.client, c.cause, 1)
 	}
 	rows := make(map[[2]string]int)
 	for _, c := range frameworkCures {

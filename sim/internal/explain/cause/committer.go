@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -18,6 +19,8 @@ var commitIsNotAutomatic = ofLoss(func(l *loss) bool {
 		return true
 	case l.done.Op != "OffsetCommit" || l.done.Source == model.Background:
 		return false
+	case idlesWithoutCommits(l.Run, l.done.Event):
+		return true
 	case leavesGroupAfter(l.Run, l.done.Event): // its line may be that of a Close
 		return false
 	case hasOwnLine(l.done):
@@ -49,6 +52,30 @@ func outrunsTimer(run *trace.Run, proc string) bool {
 		}
 	}
 	return false
+}
+
+// commitEachTick are the clients whose timer also commits offsets that have not changed.
+var commitEachTick = []string{model.KafkaPython, model.Aiokafka, model.JavaClient}
+
+// idlesWithoutCommits reports whether the end of a run shows that such a timer is off. If it had made a commit, its interval would be no
+// longer than that process had lived. But with all work done and all faults over, the program fetches for much longer without a commit.
+func idlesWithoutCommits(run *trace.Run, commit *model.Event) bool {
+	if !slices.Contains(commitEachTick, run.History.ClientOf(commit.Proc)) {
+		return false
+	}
+	var firstFetch, lastFetch *model.Event // since the last work or fault
+	for i := range run.History.Events() {
+		switch e := &run.History.Events()[i]; {
+		case e.Kind.Injected() || e.Kind == model.Heal:
+			firstFetch = nil
+		case e.Proc != commit.Proc:
+		case e.Kind == model.Start || e.Kind == model.Call || e.Op == "Produce" || e.Op == "OffsetCommit":
+			firstFetch = nil
+		case e.Kind == model.Request && e.Op == "Fetch":
+			firstFetch, lastFetch = cmp.Or(firstFetch, e), e
+		}
+	}
+	return firstFetch != nil && lastFetch.At-firstFetch.At > max(2*sinceStart(run, commit), silence)
 }
 
 // leavesGroupAfter reports whether a commit may be the one that a client makes when it is closed, or gives up its partitions.

@@ -8,6 +8,7 @@ const (
 	commitAfterWrites  = "Commit an offset only after each write of its record has got a response without an error."
 	commitFinishedOnly = "If the records of a partition are handled at the same time, commit only up to the first one that is not finished."
 
+	outlastRefusal   = "A missing right or a refused login may last only a minute. Go on after it, or exit the process."
 	exitOrPark       = "exit the process without a commit, or write a dead letter and commit only if that has worked."
 	checkEachProduce = "Check the result of each record that you send: most clients' flush does not report it. After an error, " + exitOrPark
 	seekAfterAbort   = "After an abort, seek each partition back to its first record in that transaction, also one without a committed " +
@@ -81,8 +82,8 @@ var curesForTwoWritesOfRequest = choices{
 var curesForStoppedConsumer = choices{
 	{stopsAtRebalance, "A rebalance ends the session of a consumer. Begin a new one then, as by calling sarama's Consume in a loop. " +
 		"Exit the process only at an error."},
-	{stopsAtRefusalOfAccess, "A missing right or a refused login may last only a minute. Go on after it, or exit the process. " +
-		"With Spring Kafka, set spring.kafka.listener.auth-exception-retry-interval."},
+	{allOf(stopsAtRefusalOfAccess, consumerUsesSpring), outlastRefusal + " With Spring, set spring.kafka.listener.auth-exception-retry-interval."},
+	{stopsAtRefusalOfAccess, outlastRefusal},
 }
 
 var curesForStall = choices{

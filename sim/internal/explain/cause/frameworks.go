@@ -1,10 +1,12 @@
 package cause
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/trace"
+	"github.com/hopcheck/hopcheck/sim/internal/util/lazy"
 )
 
 // The frameworks that no request names. A relay is none, but it has cures of its own too.
@@ -12,6 +14,7 @@ const (
 	quix     = "Quix Streams"
 	nestJS   = "NestJS"
 	smallRye = "SmallRye"
+	spring   = "Spring"
 	relay    = "a relay"
 )
 
@@ -42,9 +45,28 @@ func frameworkOf(h *model.History, proc string) string {
 	return ""
 }
 
+// ofSpring fits the loggers, the stacks and the threads of Spring Kafka. Spring Boot shortens their names.
+var ofSpring = lazy.MustCompile(`org\.springframework\.kafka\.|\bo\.s\.(k|kafka)\.|ntainer#\d+-\d+-C-\d`)
+
+// usesSpring reports whether a process has Spring Kafka. Unlike the other frameworks, that keeps no state, and hides no step.
+func usesSpring(c *failure, proc string) bool {
+	return slices.ContainsFunc(append([]*trace.Run{c.Run}, c.Calm...), func(run *trace.Run) bool {
+		return run.LastEvent(func(e *model.Event) bool {
+			return e.Op == model.Print && e.Proc == proc && ofSpring().MatchString(e.Note)
+		}) != nil
+	})
+}
+
+func consumerUsesSpring(c *failure) *evidence {
+	member := c.Run.LastEvent(func(e *model.Event) bool { return e.Op == "JoinGroup" || e.Op == "ConsumerGroupHeartbeat" })
+	return holdsIf(member != nil && usesSpring(c, member.Proc))
+}
+
 func produces(s *trace.Step) bool      { return s.Op == "Produce" && s.TxnID == "" }
 func inTransaction(s *trace.Step) bool { return s.TxnID != "" }
 func mayPass(s *trace.Step) bool       { return !lasts(s) }
+
+const triesForEver = "new DefaultErrorHandler(new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS))"
 
 const resumeFlink = "Since Flink 1.20: set execution.checkpointing.dir and " +
 	"execution.checkpointing.externalized-checkpoint-retention=RETAIN_ON_CANCELLATION, and start " +
@@ -63,6 +85,15 @@ var frameworkCures = []struct {
 		"and pass it as OverwriteSaramaConfig."},
 	{model.Watermill, StartsAtEnd, nil, "", "In DefaultSaramaSubscriberConfig(), set Consumer.Offsets.Initial = sarama.OffsetOldest, " +
 		"and pass it as OverwriteSaramaConfig."},
+
+	{spring, CommitsFirst, nil, "", "The container commits when the listener returns. So finish all work in the listener, " +
+		"and not in another thread."},
+	{spring, NoWait, nil, "", "Wait for each future before your listener or controller returns, as by KafkaTemplate.send(...).get()."},
+	{spring, GivesUp, mayPass, "", "Its DefaultErrorHandler skips a record after its last try. If it makes these tries, define that bean as " +
+		triesForEver + "."},
+	{spring, GivesUp, lasts, "", "Its DefaultErrorHandler skips a record after its last try. For a dead letter, define that bean as " +
+		"new DefaultErrorHandler(new DeadLetterPublishingRecoverer(template)). To stop at such a record, define it as " + triesForEver + "."},
+	{spring, WeakAcks, nil, "", "Set spring.kafka.producer.acks=all."},
 
 	{nestJS, NoWait, nil, "", "emit returns an Observable, and await does not wait for that. Write await lastValueFrom(client.emit(...)) in the handler."},
 

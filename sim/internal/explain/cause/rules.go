@@ -83,6 +83,10 @@ var rules = []rule{
 		cause: NoWait, needs: facts{doneWithoutWrite, lacksProduce, sendsInBackground},
 		unless: facts{lostElsewhere, otherCallFailed, mayNeverHaveSent},
 	},
+	{
+		cause: NoWait, needs: facts{doneWithoutWrite, requestsInBackground, anyOf(doneBeforeWrite, killedWithRecordInQueue)},
+		unless: facts{lostElsewhere}, blamesOwnCode: always,
+	},
 	{cause: NoWait, needs: facts{doneWithoutWrite, goesOnWithoutResponse}, unless: facts{lostElsewhere, otherCallFailed, mayNeverHaveSent}},
 	{
 		cause: NoWait, needs: facts{doneWithoutWrite, mayNotAwaitProduce, sendsSeveralAtOnce},
@@ -149,6 +153,7 @@ var rules = []rule{
 	{cause: IdleConnection, needs: facts{idleConnection}},
 
 	// The program does not finish.
+	{cause: SlowStart, needs: facts{isStuck, restartedWhileItStarts}, cures: curesForSlowStart},
 	{cause: Evictions, needs: facts{isStuck, sameInstanceID}, cures: curesForSameInstanceID},
 	{cause: SlowPoll, needs: facts{isStuck, hasOneMember, evictedAgainAndAgain}, cures: curesForEviction},
 	{cause: Evictions, needs: facts{isStuck, evictedAgainAndAgain}, cures: curesForEviction},

@@ -40,7 +40,7 @@ var curedPrograms = []struct{ client, file, setting, onlyForTest string }{
 	{model.KafkaJS, livePrograms + "KafkaJS/with_kafkajs.js", jsField, "logLevel setTimeout"},
 	{nestJS, livePrograms + "NestJS/with_nest.js", jsField, "producerOnlyMode controllers consumer subscribe transport"},
 	{model.JavaClient, livePrograms + "Java/WithJava.java", property, "linger.ms max.poll.records"},
-	{model.JavaClient, livePrograms + "Spring/WithSpring.java", property, "spring.main.web-application-type"},
+	{spring, livePrograms + "Spring/WithSpring.java", property, "spring.main.web-application-type"},
 	{model.Flink, livePrograms + "Flink/WithFlink.java", property + `|\.((?:set|enable)\w+)\([^"n]`, "setParallelism"},
 }
 

@@ -31,11 +31,15 @@ type sourceLineFinder struct {
 // after a failed call. If neither is a line of the program, it looks for the missing write in a run without faults.
 func (l *sourceLineFinder) addSourceLines(ctx context.Context, f *campaign.Failure, tell func(doing string)) {
 	if !l.discovered.CanDumpStacks && !l.env.config.isPipeline() && !backtrace.CanAsk(l.env.config.Command[0]) {
+		f.Story.WhyNoLine = "The test can read the stacks only of Go, Java, Node and Python, on Linux."
 		return
 	}
 	h, first := f.Result.History, f.Story.Decisive
 	hasOwnLine := func(seq int64) bool {
 		return seq > 0 && h.Events()[seq-1].Source != "" && h.Events()[seq-1].Source != model.Background
+	}
+	if first > 0 && h.Events()[first-1].At > maxLineSearchTime {
+		f.Story.WhyNoLine = "The request comes too late in its run to wait for it again."
 	}
 	hasSource := l.replayForSourceLine(ctx, h, f.Schedule, first, tell)
 	if hasSource {

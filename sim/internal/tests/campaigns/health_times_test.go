@@ -119,3 +119,67 @@ func TestVerdictTellsTimesOfProbe(t *testing.T) {
 		t.Errorf("%v, %v%s", r.Conclusion, r.Failure, r.Bounds.Lines())
 	}
 }
+
+func TestGracePeriodOfEachSIGTERM(t *testing.T) {
+	h := hopOfParcels(func(ctx context.Context) error {
+		_ = EachParcel(func(j *Job, p Parcel) { j.MustPost("/labels", p) })(ctx)
+		time.Sleep(1000 * time.Hour)
+		return nil
+	})
+	h.Records, h.Replicas, h.Health = 6, 1, "(grace=7s)"
+	w, err := simtest.HopWorld(t, h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, verb := range []string{"stop", "deploy"} {
+		fault := schedule.MustFault(verb + " program/0 life 1 at call http 2")
+		res, err := simulate.Run(t, w, schedule.Schedule{Seed: 1, Faults: []schedule.Fault{fault}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		at := make(map[model.Kind]time.Duration)
+		for _, e := range res.History.Events() {
+			at[e.Kind] = e.At
+		}
+		if at[model.Crash]-at[model.Stop] != 7*time.Second {
+			t.Errorf("%s: SIGTERM at %v, killed at %v", verb, at[model.Stop], at[model.Crash])
+		}
+	}
+}
+
+// loadsAfterJoin needs 50 s for its first parcel, and fails its probe until then.
+func loadsAfterJoin(ctx context.Context) error {
+	var loaded atomic.Bool
+	server := &http.Server{Addr: ":8088", Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if !loaded.Load() {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	})}
+	go func() { _ = server.ListenAndServe() }()
+	defer server.Close()
+	time.AfterFunc(50*time.Second, func() { loaded.Store(true) })
+	return EachParcel(func(j *Job, p Parcel) {
+		for !loaded.Load() && j.Err == nil {
+			waitsUpTo(time.Second)(j)
+		}
+		j.MustPost("/labels", p)
+	})(ctx)
+}
+
+func TestServiceThatLoadsAfterItHasJoined(t *testing.T) {
+	test := func(probe string) *campaign.Report {
+		h := hopOfParcels(loadsAfterJoin)
+		h.Records, h.Replicas, h.Health = 6, 1, probe
+		h.Without = append(onlyVerbs("crash"), "each-record")
+		return campaignOf(t, h, campaign.Campaign{Seed: 1, Part: campaign.TableOnly})
+	}
+	const times = "; startup (period=10s, threshold=6, timeout=1s)"
+	if r := test(":8088/; startup (threshold=6)"); r.Conclusion.Status != verdict.Held || !strings.Contains(r.Bounds.Lines(), times) {
+		t.Errorf("with its startup probe: %v, %v%s", r.Conclusion, r.Failure, r.Bounds.Lines())
+	}
+	for probe, cure := range map[string]string{":8088/": "state that too", ":8088/; startup (threshold=4)": "Give that probe more time"} {
+		if f := test(probe).Failure; f == nil || f.Broken[0].Kind() != props.KindStuck || !strings.Contains(f.Story.Text(1000), cure) {
+			t.Errorf("%s: want a stuck program and %q: %v", probe, cure, f)
+		}
+	}
+}

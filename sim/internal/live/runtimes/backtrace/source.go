@@ -78,7 +78,7 @@ func sourceOf(op string, threads []thread) string {
 func inBackground(op string, threads []thread) bool {
 	reads := func(t thread) bool { return t.called().has(polls) }
 	switch op {
-	case "Produce": // a program can wait for a callback in many ways, so it must be seen to read on
+	case "Produce", model.HTTP: // a program can wait for a callback in many ways, so it must be seen to read on
 		return slices.ContainsFunc(threads, reads) &&
 			!slices.ContainsFunc(threads, func(t thread) bool { return t.lines() != "" && !reads(t) })
 	case "OffsetCommit": // the other clients send even an automatic commit from the thread that polls

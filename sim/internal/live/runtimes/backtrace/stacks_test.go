@@ -27,6 +27,8 @@ func TestSourceOf(t *testing.T) {
 		{model.HTTP, "net/http.(*persistConn).roundTrip net/http.(*Transport).RoundTrip elastic.Perform a:1", "a:1"},
 		{"Produce", "cimpl.Producer.flush a:1; cimpl.Consumer.poll a:2", "a:1"},
 		{"Produce", "cimpl.Consumer.poll a:2", model.Background},
+		{model.HTTP, poll + "A:1", model.Background},
+		{model.HTTP, get + "A:2; " + poll + "A:1", ""},
 		{"Produce", "cimpl.Producer.poll a:1", ""},
 		{"Produce", "threading.wait a:1; cimpl.Consumer.poll a:2", ""},
 		{"Produce", poll + container + "run", model.Background},

@@ -6,6 +6,7 @@ import org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.listener.DeadLetterPublishingRecoverer;
 import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.util.backoff.FixedBackOff;
 
@@ -31,7 +32,10 @@ class WithSpring {
   }
 
   @Bean
-  static DefaultErrorHandler errors() {
+  static DefaultErrorHandler errors(KafkaTemplate<?, ?> template) {
+    if (cured && mistake.equals("gives up for good")) {
+      return new DefaultErrorHandler(new DeadLetterPublishingRecoverer(template));
+    }
     boolean insists = cured && mistake.startsWith("gives up");
     return insists ? new DefaultErrorHandler(new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS)) : new DefaultErrorHandler();
   }
