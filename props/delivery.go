@@ -19,6 +19,8 @@ import (
 // belongs to several records, it has their IDs, joined by [And].
 type Delivery struct {
 	Topic, Group string
+	// Streams are further topics whose records are judged like those of Topic.
+	Streams []Stream `json:",omitempty"`
 	// Reads are other topics that the program reads, such as one for retries. Records in them are not effects.
 	Reads []string
 	// Joins are further topics that get input. Records in them are not effects either.
@@ -77,8 +79,7 @@ func (d Delivery) Input() string { return cmp.Or(d.Request, "topic "+d.Topic) }
 // program returns d in the form that the stages of the judge take.
 func (d Delivery) program() *baseline.Program {
 	p := &baseline.Program{
-		Input: observe.Input{Topic: d.Topic, Reads: d.Reads, Joins: d.Joins, With: d.With, Entities: d.Entities},
-		Group: d.Group, Request: d.Request, Rest: d.Rest, Compacted: d.Compacted, Windows: d.Windows, Filters: d.Filters,
+		Input: d.input(), Request: d.Request, Rest: d.Rest, Compacted: d.Compacted, Windows: d.Windows, Filters: d.Filters,
 		MayWait: d.MayWait, Claims: d.Claims, Rules: d.Rules, Ruled: d.Ruled,
 		PerEvent: slices.Contains(d.Claims, OncePerEventClaim), Pipeline: d.Pipeline.inner(),
 		Statements: list.Map(d.Sinks, Sink.inner), Stages: list.Map(d.Stages, Stage.inner), Ref: &cmp.Or(d.Reference, new(Reference)).all,

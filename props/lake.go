@@ -11,7 +11,7 @@ import (
 // is missing, changed or damaged. A file that is in no version does no harm. It concludes nothing about earlier versions.
 func BrokenTable(d Delivery) Property {
 	return Property{
-		Name:   KindBrokenTable.Of(d.Topic),
+		Name:   KindBrokenTable.Of(d.Subject()),
 		Says:   "No committed file of a table is missing or changed.",
 		Holds:  "1 0s - heal\n",
 		Breaks: `1 0s - observe broken-table key=lake/orders/1.parquet note="is missing" sink="Delta table s3://lake/orders"` + "\n",

@@ -39,7 +39,7 @@ func PoisonPill(d Delivery) Property {
 			"2 1s p/0 life 1 request Produce #1 not-done [out/0 {id=a}]\n3 3902s p/0 life 1 request Produce #2 [out/0 {id=a}]\n"
 	}
 	return Property{
-		Name: KindPoison.Of(d.Topic), Says: "The program gives up a record that a server refuses each time, and goes on with the others.",
+		Name: KindPoison.Of(d.Subject()), Says: "The program gives up a record that a server refuses each time, and goes on with the others.",
 		Holds: example("60s"), Breaks: example("3900s"),
 		Check: func(h *model.History) []Broken {
 			var f Findings
@@ -99,7 +99,7 @@ func (d Delivery) poisoning(h *model.History, refused *model.Event, lasts time.D
 
 // nameOf names an input record by its position, and anything else by its ID.
 func (d Delivery) nameOf(h *model.History, id string) string {
-	for in := range model.Inputs(h, d.Topic) {
+	for in := range d.Inputs(h) {
 		if in.Record.ID == id {
 			return in.Position().String()
 		}

@@ -139,10 +139,13 @@ type Correction struct {
 	// checked. Both are empty in the answers to a [Question].
 	If       string `json:"if"`
 	Uncovers string `json:"uncovers,omitempty"`
-	// Sink is the statement, unless it is Filters or Claims (see [Delivery]), or a rule.
+	// Sink is the statement, unless it is Filters or Claims (see [Delivery]), or one of the later fields.
 	Sink    Sink     `json:"sink,omitzero"`
 	Filters bool     `json:"filters,omitempty"`
 	Claims  []string `json:"claims,omitempty"`
+	// Input is a topic that needs samples, and Without a risk to accept.
+	Input   string `json:"input,omitempty"`
+	Without string `json:"without,omitempty"`
 	// Rule is the name of a rule to add, and Query its SQL.
 	Rule  string `json:"rule,omitempty"`
 	Query string `json:"query,omitempty"`
@@ -154,5 +157,7 @@ type Correction struct {
 const AnyField = explain.AnyField
 
 func correctionOf(c explain.Correction) Correction {
-	return Correction{c.If, c.Uncovers, sinkOf(c.Sink), c.Filters, c.Claims, c.Rule, c.Query, c.Seen}
+	return Correction{
+		If: c.If, Uncovers: c.Uncovers, Sink: sinkOf(c.Sink), Filters: c.Filters, Claims: c.Claims, Rule: c.Rule, Query: c.Query, Seen: c.Seen,
+	}
 }

@@ -47,7 +47,7 @@ func (c *counter) meet(e *model.Event) (all []Point) {
 	})
 	for i, s := range c.Sends(e, kinds) {
 		for _, label := range situation.Labels {
-			if s.Has(label) {
+			if s.Has(label) && s.IsFor(kinds[i]) {
 				all = append(all, c.next(e, kinds[i]+label))
 			}
 		}

@@ -25,7 +25,7 @@ type (
 // Program is what is known of a program. The fields are those of props.Delivery.
 type Program struct {
 	observe.Input
-	Group, Request                        string
+	Request                               string
 	Compacted, Windows, Filters, PerEvent bool
 	Rest                                  time.Duration
 	MayWait                               int
@@ -125,7 +125,7 @@ func (run *Run) isInLastBatch(rec *record) bool {
 
 // Committed reports whether the group's offset is above that of a record.
 func (run *Run) Committed(rec *record) bool {
-	return rec.Offset < run.Audit.Committed(run.Group, rec.Topic, rec.Partition).Offset
+	return rec.Offset < run.Audit.Committed(run.GroupOf(rec.Topic), rec.Topic, rec.Partition).Offset
 }
 
 // Effects returns the rows that count for a record, in the sinks with a role.
@@ -133,14 +133,9 @@ func (run *Run) Effects(rec *record, role string) []*row {
 	return list.Filter(rec.Rows, func(r *row) bool { return run.Of(r).Role == role && run.Of(r).Counts(r, rec) })
 }
 
-// StatedResults returns those of Results that the user has named.
-func (run *Run) StatedResults() []*Sink {
-	return list.Filter(run.Results, func(k *Sink) bool { return k.Stated.Results() })
-}
-
 // HasResult reports whether a record has any result. If the user has named sinks of results, only these count.
 func (run *Run) HasResult(rec *record) bool {
-	valid := func(k *Sink) bool { return k.Stated.Results() || run.StatedResults() == nil }
+	valid := func(k *Sink) bool { return k.Stated.Results() || run.StatedResultsOf(rec) == nil }
 	return list.Any(run.Effects(rec, Results), func(r *row) bool { return valid(run.Of(r)) }) ||
 		list.Any(run.Results, func(k *Sink) bool { return valid(k) && k.obsolete(rec) && k.Count(rec) > 0 })
 }

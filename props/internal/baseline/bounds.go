@@ -116,9 +116,9 @@ func (k *Sink) HasMemory() bool { return k.Remembers && !k.Stated.Results() }
 
 // Once returns how many rows a record must and may have if it comes once, and is processed as without faults.
 func (k *Sink) Once(rec *record) (must, may int) {
-	must, may = k.Least, max(k.Most, 1)
+	must, may = k.LeastOf(rec), max(k.Most, 1)
 	switch seen := k.Run.Expected(rec).Rows != nil; {
-	case k.Stated.Rows > 0 && k.Role == Results:
+	case k.Stated.Rows > 0 && k.Role == Results && !k.IsForOthers(rec):
 		if must, may = k.Stated.Rows, k.Stated.Rows; k.Run.Filters && seen && k.Wanted(rec) == nil {
 			must = 0
 		}
@@ -200,7 +200,7 @@ func remembering(k *Sink, rec *record, b Bounds) Bounds {
 	}
 	held := observe.FieldsOf(k.Held(rec))
 	distinct := len(setOf(held, list.Without(list.Keys(held...), k.Carried)).kinds) == len(held)
-	if b.Usual, b.Doubt, b.Must = new(b), Memory, (Set{Size: k.Least}); distinct && len(held) <= k.Most {
+	if b.Usual, b.Doubt, b.Must = new(b), Memory, (Set{Size: k.LeastOf(rec)}); distinct && len(held) <= k.Most {
 		b.May = Set{Size: k.Most}
 	}
 	return b
@@ -233,5 +233,5 @@ func hasField(r *row, name, value string) bool {
 
 // Partners counts the partners of a join among some carried records.
 func (p *Program) Partners(carried []*record) int {
-	return len(list.Filter(carried, func(one *record) bool { return one != nil && one.Topic != p.Topic && !p.Entities }))
+	return len(list.Filter(carried, func(one *record) bool { return one != nil && slices.Contains(p.Joins, one.Topic) && !p.Entities }))
 }

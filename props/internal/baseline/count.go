@@ -113,8 +113,8 @@ func (k *Sink) mayHaveGot(rec *record) bool {
 // sentAfter reports whether a record came to a table together with one that it may have got, or later.
 func (k *Sink) sentAfter(other, rec *record) bool {
 	if k.Keeping(observe.Lake) {
-		mayFollow := other.Partition != rec.Partition || k.Gone(rec) != nil // a batch keeps the order within a partition
-		mergedAgain := len(other.Fetches()) > 1                             // its row is then still that of its first commit
+		mayFollow := other.Topic != rec.Topic || other.Partition != rec.Partition || k.Gone(rec) != nil // a batch keeps the order within a partition
+		mergedAgain := len(other.Fetches()) > 1                                                         // its row is then still that of its first commit
 		return mayFollow && list.Any(k.Held(other), func(r *row) bool { return mergedAgain || r.Since > rec.Fetches()[0].Response.Seq })
 	}
 	return list.Any(other.Requests, func(r *row) bool { return r.Since >= rec.Requests[0].Since })

@@ -56,6 +56,7 @@ func Learn(p Program, tail *model.History, runs []*model.History) *Reference {
 	for _, k := range s.runs[0].Sinks {
 		l := s.lesson(k.Name)
 		l.findRows()
+		l.findTopics()
 		l.findUneven()
 		l.findDecided()
 		l.findMemory()
@@ -78,7 +79,7 @@ func Learn(p Program, tail *model.History, runs []*model.History) *Reference {
 
 func (s *study) read(p *Program, tail *model.History, runs []*model.History) {
 	size := func(run *Run) [2]int {
-		return [2]int{len(run.Records), len(slices.Collect(model.Inputs(run.History, p.Topic)))}
+		return [2]int{len(run.Records), len(p.Entries(run.History))}
 	}
 	all := list.Map(runs, func(h *model.History) *Run { return Read(p, h) })
 	s.runs = list.Filter(all, func(run *Run) bool { return size(run) == size(all[0]) })

@@ -199,7 +199,7 @@ func (l lesson) running() bool {
 
 // copies reports whether the values of a field are those of the input: its offsets, or one of its fields.
 func copies(run *Run, values []string) bool {
-	partitions := list.Set(list.Map(slices.Collect(maps.Keys(run.ByKey)), func(at observe.Key) int32 { return at.Partition }))
+	partitions := list.Set(list.Map(slices.Collect(maps.Keys(run.ByKey)), func(at observe.Key) string { return at.Topic + "/" + strconv.Itoa(int(at.Partition)) }))
 	input := list.Map(run.Records, func(rec *record) fields {
 		f := maps.Collect(maps.All(rec.Fields()))
 		if len(partitions) < len(run.ByKey) { // with one key in each, a count would be the same as the next offset

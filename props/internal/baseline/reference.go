@@ -65,6 +65,9 @@ type Learnt struct {
 	Phases   []Phase `json:"phases,omitempty"`   // of the rows of records in a database
 	Unlinked *Link   `json:"unlinked,omitempty"` // it has no IDs, but this link would fit its values
 
+	// Topics has Least for each topic whose records have rows here, if the program has several streams.
+	Topics map[string]int `json:"topics,omitempty"`
+
 	Changes  bool     `json:"changes,omitempty"`  // the events of an entity change its row
 	Folds    bool     `json:"folds,omitempty"`    // several events may make one change
 	Unsteady []string `json:"unsteady,omitempty"` // fields whose changes the events alone do not decide

@@ -24,13 +24,13 @@ func byOffset(a, b Late) int { return cmp.Compare(a.Record.Offset, b.Record.Offs
 // lines returns the effects whose order can be compared: a sorted slice for each key in each sink. Later is the latest record so far.
 func lines(run *baseline.Run) [][]Late {
 	type name struct {
-		server, line, key string
-		partition         int32
+		server, line string
+		key          observe.Key
 	}
 	all := make(map[name][]Late)
 	for _, r := range run.Rows {
 		for _, rec := range r.Of {
-			if at := (name{r.Server, r.Line, rec.Key, rec.Partition}); rec.Key != "" && r.Line != "" && ordered(run.Of(r), r, rec) {
+			if at := (name{r.Server, r.Line, rec.PartitionKey()}); rec.Key != "" && r.Line != "" && ordered(run.Of(r), r, rec) {
 				all[at] = append(all[at], Late{Row: r, Record: rec})
 			}
 		}
@@ -88,8 +88,8 @@ func Moved(run *baseline.Run) (all []Late) {
 		return nil
 	}
 	type name struct {
-		topic, key, inputKey string
-		partition            int32
+		topic, key string
+		input      observe.Key
 	}
 	type latest struct {
 		record *record
@@ -101,7 +101,7 @@ func Moved(run *baseline.Run) (all []Late) {
 			return r.Style == observe.Topic && r.Cell != "" && rec.Key != "" && ordered(run.Of(r), r, rec)
 		})
 		for _, r := range rows {
-			at := name{r.Server, r.Cell, rec.Key, rec.Partition}
+			at := name{r.Server, r.Cell, rec.PartitionKey()}
 			alike := list.Filter(rows, func(other *row) bool { return other.Server == r.Server && other.Cell == r.Cell })
 			before, now := last[at], latest{rec, list.Map(alike, func(r *row) string { return r.Line })}
 			sharesLine := list.Any(now.lines, func(line string) bool { return slices.Contains(before.lines, line) })

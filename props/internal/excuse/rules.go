@@ -180,7 +180,7 @@ func (v *Verdict) searched(d *diff.Diff) []*sink {
 // never shows IDs.
 func unread(v *Verdict, d *diff.Diff) bool {
 	// The baseline does not list the records of a flood, but it says in which sinks each one must be.
-	found := v.Want.Rows != nil || !v.Run.Exact() && list.Any(d.Sinks, func(k *sink) bool { return k.IDs && k.Least > 0 })
+	found := v.Want.Rows != nil || !v.Run.Exact() && list.Any(d.Sinks, func(k *sink) bool { return k.IDs && k.LeastOf(v.Record) > 0 })
 	return v.ask(len(v.Run.Audit.Failed) > 0, Unread, nil, d) || list.Any(v.Run.Sinks, func(k *sink) bool {
 		trusted := k.Sealed && k.Unread == "" && k.Least > 0 && k.Named()
 		result := k.Role == baseline.Results && slices.Contains(v.searched(d), k) && (k.IDs || !found)
@@ -202,7 +202,7 @@ func staging(v *Verdict, d *diff.Diff) bool {
 
 // elsewhere: it lacks only rows that not all records have, and has its result in another sink than without faults.
 func elsewhere(v *Verdict, d *diff.Diff) bool {
-	optional := list.All(d.Sinks, func(k *sink) bool { return k.Least == 0 && k.Stated.Rows == 0 })
+	optional := list.All(d.Sinks, func(k *sink) bool { return k.LeastOf(v.Record) == 0 && k.Stated.Rows == 0 })
 	return optional && v.Want.Rows != nil && v.Run.HasResult(v.Record) && (v.Elsewhere() != nil || v.Unmoved()) && v.askIfEnough(d)
 }
 
@@ -228,7 +228,7 @@ func mayBeFallback(v *Verdict, d *diff.Diff) bool {
 // record has no effect in any run, because it depends on their order which ones stay.
 func alsoWithoutFaults(v *Verdict, d *diff.Diff) bool {
 	run, k := v.Run, v.overwrittenIn(d)
-	if !run.Exact() || run.StatedResults() != nil || v.Dropped || v.Class != "" {
+	if !run.Exact() || run.StatedResultsOf(v.Record) != nil || v.Dropped || v.Class != "" {
 		return false
 	}
 	never := v.Want.Rows == nil && !v.writeFailed() && (v.Response != nil || v.Fetches() != nil)

@@ -27,14 +27,17 @@ func Stuck(run *baseline.Run) (all []Backlog) {
 	if alert == nil {
 		return nil
 	}
-	records, stopped := Records(run), stopsFetching(run, alert)
-	for _, log := range run.Audit.Topic(run.Topic) {
-		done, end := run.Progress(run.Group, &log)
-		asked, idle := lastCommitFailed(run, log.Partition, end)
-		idle = idle || run.Audit.Committed(run.Group, run.Topic, log.Partition).Offset < 0
+	records := Records(run)
+	for _, log := range slices.Concat(list.Map(run.Topics(), run.Audit.Topic)...) {
+		group := run.GroupOf(log.Topic)
+		done, end := run.Progress(group, &log)
+		asked, idle := lastCommitFailed(run, &log, end)
+		idle = idle || run.Audit.Committed(group, log.Topic, log.Partition).Offset < 0
 		excused := asked || idle && list.Any(records, (*Verdict).Written)
-		left := list.Any(records, func(v *Verdict) bool { return v.Partition == log.Partition && v.Lacks != nil && v.InLog() != nil })
-		if done < end && (left || stopped || !excused) {
+		left := list.Any(records, func(v *Verdict) bool {
+			return v.Topic == log.Topic && v.Partition == log.Partition && v.Lacks != nil && v.InLog() != nil
+		})
+		if done < end && (left || !excused || stopsFetching(run, log.Topic, alert)) {
 			all = append(all, Backlog{Alert: alert, Log: &log, Done: done, End: end})
 		}
 	}
@@ -64,9 +67,10 @@ func stuckAtRest(run *baseline.Run) []Backlog {
 // or tried in vain since faults ended.
 //
 // Records that it gets after that commit need a new one. But a former owner of the partition may still get some, and drop them.
-func lastCommitFailed(run *baseline.Run, partition int32, end int64) (asked, idle bool) {
+func lastCommitFailed(run *baseline.Run, log *model.Log, end int64) (asked, idle bool) {
 	var faulty, healed bool
-	outOfGroup := refusedUntilRejoin(run)
+	group := run.GroupOf(log.Topic)
+	outOfGroup := refusedUntilRejoin(run, group)
 	mayOwn := make(map[model.Incarnation]bool) // who has last asked for that commit, or has started or joined since
 	for e := range run.Events {
 		switch {
@@ -81,10 +85,10 @@ func lastCommitFailed(run *baseline.Run, partition int32, end int64) (asked, idl
 		}
 		for _, p := range e.Parts {
 			switch {
-			case p.Topic != run.Topic || p.Partition != partition:
+			case p.Topic != log.Topic || p.Partition != log.Partition:
 			case e.Op == "Fetch" && len(p.Records) > 0:
 				asked, idle = asked && !mayOwn[e.Incarnation()], false
-			case e.Kind == model.Request && e.Op == "OffsetCommit" && e.Group == run.Group:
+			case e.Kind == model.Request && e.Op == "OffsetCommit" && e.Group == group:
 				duringFault := !healed || outOfGroup[e.Seq]
 				asked = duringFault && (asked || p.Offset >= end) // an older commit that was delayed may come last
 				idle = idle && duringFault
@@ -97,20 +101,20 @@ func lastCommitFailed(run *baseline.Run, partition int32, end int64) (asked, idl
 	return faulty && asked, idle
 }
 
-// stopsFetching reports whether all processes stopped fetching when the group's last commit got an error. Such a program would not
+// stopsFetching reports whether all processes stopped fetching a topic when the group's last commit got an error. Such a program would not
 // read another record, so no later commit would cover the failed one.
 //
 // A client may fetch in the background while it closes, so the first tenth of the wait does not count. After an error at 10 s,
 // with a timeout at 310 s, a program has stopped if it sends no Fetch from 40 s on.
-func stopsFetching(run *baseline.Run, timeout *model.Event) (stopped bool) {
+func stopsFetching(run *baseline.Run, topic string, timeout *model.Event) (stopped bool) {
 	var closedAt time.Duration
 	hasError := func(p model.Part) bool { return p.Err != "" }
 	for e := range run.Events {
 		switch {
 		case e.Seq > timeout.Seq: // the test is stopping the program
-		case e.Kind == model.Request && e.Op == "Fetch" && e.At >= closedAt:
+		case e.Kind == model.Request && e.Op == "Fetch" && e.At >= closedAt && mayBeFor(run, e, topic):
 			stopped = false
-		case e.Kind == model.Reply && e.Op == "OffsetCommit" && e.Group == run.Group:
+		case e.Kind == model.Reply && e.Op == "OffsetCommit" && e.Group == run.GroupOf(topic) && mayBeFor(run, e, topic):
 			stopped = slices.ContainsFunc(e.Parts, hasError)
 			closedAt = e.At + (timeout.At-e.At)/10
 		}
@@ -118,17 +122,22 @@ func stopsFetching(run *baseline.Run, timeout *model.Event) (stopped bool) {
 	return stopped
 }
 
+// mayBeFor reports whether a request may come from the consumer of a topic. Each stream may have its own, which names only its topic.
+func mayBeFor(run *baseline.Run, e *model.Event, topic string) bool {
+	return run.Streams == nil || len(e.Parts) == 0 || list.Any(e.Parts, func(p model.Part) bool { return p.Topic == topic })
+}
+
 // refusedUntilRejoin returns the Seq of each commit that got a membership error between the end of faults and the next join of its process.
 // A member that is removed at 2 s may notice only when it commits at 4 s, although faults have ended at 3 s. A process that never
 // joins again has no such commits.
-func refusedUntilRejoin(run *baseline.Run) map[int64]bool {
+func refusedUntilRejoin(run *baseline.Run, group string) map[int64]bool {
 	commits, refused, rejoined := make(map[int64]bool), make(map[model.Incarnation][]int64), make(map[model.Incarnation]bool)
 	mustRejoin := func(p model.Part) bool { return slices.Contains(model.MembershipErrors(), p.Err) }
 	healed := false
 	for e := range run.Events {
 		healed = healed || e.Kind == model.Heal
 		who := e.Incarnation()
-		if !healed || e.Kind != model.Reply || e.Group != run.Group || rejoined[who] {
+		if !healed || e.Kind != model.Reply || e.Group != group || rejoined[who] {
 			continue
 		}
 		switch {

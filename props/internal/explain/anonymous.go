@@ -17,7 +17,7 @@ func lostAnonymous(run *baseline.Run) []Finding {
 	return list.Map(lost, func(s *diff.Shortfall) Finding {
 		rec := unreadableFirst(s)[0]
 		commits := model.Applied(model.Requests(run.History, "OffsetCommit", "TxnOffsetCommit"))
-		why, seq := lossOf(Subject{Position: rec.Position}, run.Group, commits).whyDue(run, rec.Position)
+		why, seq := lossOf(Subject{Position: rec.Position}, run.GroupOf(rec.Topic), commits).whyDue(run, rec.Position)
 		return finding([]int64{rec.Seq, seq}, "%s. %s", shortfall(s, "dead letter"), why)
 	})
 }

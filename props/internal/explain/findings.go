@@ -28,8 +28,9 @@ func Stuck(run *baseline.Run) []Finding {
 		case b.Alert.Err != "":
 			f.Witness = b.Alert.Err
 		case b.Log != nil:
-			f = finding([]int64{run.Audit.Committed(run.Group, run.Topic, b.Log.Partition).Seq, b.Log.Seq}, "%s had committed %s/%d up to @%d of %d%s",
-				run.Group, run.Topic, b.Log.Partition, b.Done, b.End, obstacles(run, b.Log.Position(b.Done)))
+			group := run.GroupOf(b.Log.Topic)
+			f = finding([]int64{run.Audit.Committed(group, b.Log.Topic, b.Log.Partition).Seq, b.Log.Seq}, "%s had committed %s/%d up to @%d of %d%s",
+				group, b.Log.Topic, b.Log.Partition, b.Done, b.End, obstacles(run, b.Log.Position(b.Done)))
 		case run.Rest <= 0:
 			f = finding([]int64{b.Record.Seq}, "%s still waited in topic %s", b.Record, b.Record.Waits)
 		case b.Record != nil:

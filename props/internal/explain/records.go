@@ -53,7 +53,7 @@ func has(run *baseline.Run, d *diff.Diff) string {
 func lacks(run *baseline.Run, d *diff.Diff) string {
 	sinks := d.Sinks
 	if sinks == nil {
-		sinks = run.StatedResults()
+		sinks = run.StatedResultsOf(d.Record)
 	}
 	switch {
 	case d.Removed != nil:
@@ -150,7 +150,7 @@ func lostWithIDs(run *baseline.Run) []Finding {
 	}
 	commits, groups, order := model.Applied(model.Requests(run.History, "OffsetCommit", "TxnOffsetCommit")), map[loss][]*verdict{}, []loss(nil)
 	for _, v := range lost {
-		l := lossOf(SubjectOf(v), run.Group, commits)
+		l := lossOf(SubjectOf(v), run.GroupOf(v.Topic), commits)
 		if groups[l] = append(groups[l], v); len(groups[l]) == 1 {
 			order = append(order, l)
 		}
@@ -183,7 +183,7 @@ func (l loss) describe(run *baseline.Run, all []*verdict, optional *Correction) 
 		offsets, f.Seqs = append(offsets, s.Offset), append(f.Seqs, s.seq, s.Overwritten)
 	}
 	why, seq := l.whyDue(run, SubjectOf(all[0]).Position)
-	verb, partner := map[bool]string{true: "has", false: "have"}[len(all) == 1], apart(run, all[0].ID)
+	verb, partner := map[bool]string{true: "has", false: "have"}[len(all) == 1], apart(run, all[0])
 	if partner == "" {
 		f.Unless = cmp.Or(unlessLost(all[0]), optional)
 	}
@@ -200,7 +200,7 @@ func (l loss) whyDue(run *baseline.Run, at model.Position) (why string, seq int6
 	case l.commit != nil:
 		return fmt.Sprintf("%s committed offset %d at %s%s", l.commit.Proc, l.next, clock(l.commit.At), ending(run, l.commit)), l.commit.Seq
 	}
-	return "The committed offset of " + run.Group + " is higher", 0
+	return "The committed offset of " + run.GroupOf(at.Topic) + " is higher", 0
 }
 
 // lastRead says which process last asked for a record and got it, and how it ended. A response may begin earlier, with a whole batch.
@@ -216,16 +216,24 @@ func lastRead(run *baseline.Run, at model.Position) (text string, seq int64) {
 	return cmp.Or(text, fmt.Sprintf("No process read @%d", at.Offset)), seq
 }
 
-// apart says so if no replica has fetched both a record and its partner in a join. Otherwise it returns "".
-func apart(run *baseline.Run, id string) string {
+// apart says so if no replica has fetched both a record and its partner in a join. Otherwise it returns "". A program joins nothing if
+// each sink that the record lacks gets rows before their partners come.
+func apart(run *baseline.Run, v *verdict) string {
+	sinks := run.Results
+	if v.Lacks != nil && v.Lacks.Sinks != nil {
+		sinks = v.Lacks.Sinks
+	}
+	if list.All(sinks, func(k *sink) bool { return k.Unjoined }) {
+		return ""
+	}
 	for _, topic := range run.Joins {
 		got := make(map[string][]string) // replicas by topic
 		for f := range run.Fetches {
-			if f.ID == id {
+			if f.ID == v.ID {
 				got[f.Topic] = append(got[f.Topic], f.Request.Proc)
 			}
 		}
-		if own, other := got[run.Topic], got[topic]; own != nil && other != nil && len(list.Without(own, other)) == len(own) {
+		if own, other := got[v.Topic], got[topic]; own != nil && other != nil && len(list.Without(own, other)) == len(own) {
 			return fmt.Sprintf(". Its partner in %s went to %s. A join within one process needs the same keys and the range "+
 				"assignor, or one replica", topic, other[0])
 		}

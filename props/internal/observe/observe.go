@@ -4,21 +4,7 @@
 // Change it for a new kind of server or input, or if a write counts that has not taken effect.
 package observe
 
-import (
-	"slices"
-
-	"github.com/hopcheck/hopcheck/model"
-)
-
-// Input says where a program gets its records. The fields are those of props.Delivery.
-type Input struct {
-	Topic              string
-	Reads, Joins, With []string
-	Entities           bool
-}
-
-// Has reports whether a kind of input was requested, such as [model.InputResent].
-func (in Input) Has(kind string) bool { return slices.Contains(in.With, kind) }
+import "github.com/hopcheck/hopcheck/model"
 
 // Run has the facts of one history. It is not safe for concurrent use.
 type Run struct {

@@ -14,6 +14,7 @@ import (
 // Key is the key of a record, in its partition.
 type Key struct {
 	Key       string
+	Topic     string
 	Partition int32
 }
 
@@ -55,13 +56,16 @@ func (run *Run) record(e model.Entry) *Record {
 }
 
 func (run *Run) readRecords() {
-	for e := range model.Appends(run.History, run.in.Topic) {
+	if run.in.Topic == model.HTTPRequests {
+		return
+	}
+	for _, e := range run.in.Entries(run.History) {
 		rec := run.record(e)
 		if r := rec.InLog(); r != nil && r.Kind == model.Aborted || e.Event.AbortsInput() {
 			run.Aborted = append(run.Aborted, rec)
 			continue
 		}
-		if at := (Key{rec.Key, rec.Partition}); rec.Key != "" {
+		if at := rec.PartitionKey(); rec.Key != "" {
 			run.ByKey[at] = append(run.ByKey[at], rec)
 		}
 		switch first := run.ByID[rec.ID]; {
@@ -85,7 +89,7 @@ func (run *Run) readKin() {
 	if !run.in.Entities && len(run.in.Joins) == 0 {
 		return
 	}
-	for _, topic := range append([]string{run.in.Topic}, run.in.Joins...) {
+	for _, topic := range append(run.in.Topics(), run.in.Joins...) {
 		for e := range model.Appends(run.History, topic) {
 			same := func(known *Record) bool { return known != nil && known.Position == e.Position() }
 			if rec := run.ByID[e.Record.ID]; rec != nil && e.Event.Seq >= rec.Seq && !same(rec.Resent) && !list.Any(rec.Kin, same) {
@@ -145,8 +149,11 @@ func (rec *Record) Fetches() []Fetch {
 	return rec.run.fetches[rec.Position]
 }
 
+// PartitionKey returns its key, in its partition.
+func (rec *Record) PartitionKey() Key { return Key{rec.Key, rec.Topic, rec.Partition} }
+
 // SameKey returns all records with its key.
-func (rec *Record) SameKey() []*Record { return rec.run.ByKey[Key{rec.Key, rec.Partition}] }
+func (rec *Record) SameKey() []*Record { return rec.run.ByKey[rec.PartitionKey()] }
 
 // Later reports whether a later record with its key fits.
 func (rec *Record) Later(fits func(*Record) bool) bool {

@@ -11,8 +11,9 @@ import (
 )
 
 func (run *Run) readTopics() {
+	read := slices.Concat(run.in.Topics(), run.in.Reads, run.in.Joins)
 	for _, log := range run.Audit.Logs {
-		if log.Topic != run.in.Topic && !slices.Contains(run.in.Reads, log.Topic) && !slices.Contains(run.in.Joins, log.Topic) {
+		if !slices.Contains(read, log.Topic) {
 			run.readLog(&log)
 		}
 	}

@@ -81,6 +81,10 @@ func goStatements(all []props.Correction) string {
 		switch s := c.Sink; {
 		case c.Filters:
 			fields = append(fields, "Filters: true,")
+		case c.Input != "":
+			fields = append(fields, fmt.Sprintf("Input: []sim.Samples{{Topic: %q, File: %q}},", c.Input, c.Input+".jsonl"))
+		case c.Without != "":
+			fields = append(fields, fmt.Sprintf("Without: []string{%q},", c.Without))
 		case c.Rule != "":
 			fields = append(fields, fmt.Sprintf("Rules: []sim.Rule{postgres.Rule(%q, `%s`)},", c.Rule, indented(c.Query)))
 		case c.Claims != nil:

@@ -119,7 +119,7 @@ func (t *Tally) answerOnDuplicates(losses, state Answer) Answer {
 	if a.Verdict != AnswerHeld {
 		return a
 	}
-	switch hasWrongSum := t.broken[props.KindTotals.Of(b.Topic)] != ""; {
+	switch hasWrongSum := t.broken[props.KindTotals.Of(b.Subject())] != ""; {
 	case hasWrongSum:
 		a.Verdict, a.More = AnswerNo, ": see "+string(SameState)
 	case state.Verdict == AnswerNo:

@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/play/input"
+	"github.com/hopcheck/hopcheck/sim/internal/util/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/util/message"
 )
 
@@ -46,8 +47,8 @@ type Behaviour struct {
 	// LaterRecords is nil, unless further records must close the program's windows.
 	LaterRecords *input.Later
 	// UnfedTopics are topics that the program reads, and that get no records. CopiedTopics get a copy of each record although the user
-	// has not asked for that, because the program seems to join them.
-	UnfedTopics, CopiedTopics []string
+	// has not asked for that, because the program seems to join them. For the same reason, PairedTopics get the IDs of the first topic.
+	UnfedTopics, CopiedTopics, PairedTopics []string
 	// EntityHint is a note that some samples look like events of one entity, such as one order, or is nil.
 	EntityHint *message.Words
 	// FutureWarning is set if the input has dates that the simulation has not reached.
@@ -64,12 +65,21 @@ type Behaviour struct {
 
 // String names it: "orders -> topic invoices (group billing)".
 func (b Behaviour) String() string {
-	from := strings.Join(append([]string{cmp.Or(b.Request, b.Topic)}, b.Joins...), " + ")
+	from := strings.Join(append([]string{cmp.Or(b.Request, strings.Join(b.Topics(), ", "))}, b.Joins...), " + ")
 	to := b.SinkNames(func(h props.Holding) bool { return IsJudged(h) || !b.UsesBaseline() })
 	if b.Rest > 0 {
 		return fmt.Sprintf("%s -> %s (judged at rest)", from, to)
 	}
-	return fmt.Sprintf("%s -> %s (group %s)", from, to, model.Printable(b.Group))
+	return fmt.Sprintf("%s -> %s (group %s)", from, to, b.GroupNames())
+}
+
+// GroupNames names the groups of all streams.
+func (b Behaviour) GroupNames() string {
+	var all []string
+	for _, s := range b.AllStreams() {
+		all = collection.Including(all, model.Printable(s.Group))
+	}
+	return strings.Join(all, ", ")
 }
 
 // ClaimsAny reports whether the hop claims one of some guarantees.

@@ -19,12 +19,23 @@ func (b Behaviour) InputNotes() (all []message.Words) {
 		all = append(all, message.Wordsf("%s got a copy of each record, because %s alone had no effect. Give it samples by %s",
 			topic, b.Topic, message.InputField))
 	}
+	for _, topic := range b.PairedTopics {
+		all = append(all, message.Wordsf("%s got the IDs of %s, because the program seems to join them. Give a sample of each the same ID to say so",
+			topic, b.Topic))
+	}
 	if b.TimingNote != nil {
 		all = append(all, *b.TimingNote)
 	}
 	if b.EntityHint != nil {
 		all = append(all, *b.EntityHint)
 	}
+	return all
+}
+
+// NoEffectNotes are [Behaviour.InputNotes] for a program that writes nothing. They also name the topics without input, because the test ends
+// before it can ask about them.
+func (b Behaviour) NoEffectNotes() []message.Words {
+	all := b.InputNotes()
 	for _, topic := range b.UnfedTopics {
 		all = append(all, message.Wordsf("the program also reads %s, which got no records. Give it samples by %s", topic, message.InputField))
 	}

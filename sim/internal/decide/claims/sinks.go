@@ -187,10 +187,12 @@ func UnmatchedStatements(statements []props.Sink, seen []props.Holding) (warning
 	return warnings
 }
 
-// CountInput returns how many records the test has written to a topic in a run.
-func CountInput(h *model.History, topic string) (n int) {
-	for range model.Inputs(h, topic) {
-		n++
+// CountInput returns how many records the test has written to some topics in a run.
+func CountInput(h *model.History, topics ...string) (n int) {
+	for _, topic := range topics {
+		for range model.Inputs(h, topic) {
+			n++
+		}
 	}
 	return n
 }

@@ -39,6 +39,7 @@ type Observations struct {
 	Hops    programObservations
 	Commits commitObservations
 	Poison  poisonObservations
+	Topics  topicObservations
 }
 
 // Add adds more to s. The first doubt stays.
@@ -48,7 +49,8 @@ func (s *Observations) Add(more Observations) {
 	s.Hops.add(more.Hops)
 	s.Commits.add(more.Commits)
 	s.Poison.add(more.Poison)
-	s.Questions = props.WithQuestions(s.Questions, more.Questions...)
+	s.Topics.add(more.Topics)
+	s.Questions = s.Topics.withoutAnswered(props.WithQuestions(s.Questions, more.Questions...))
 	s.Faulty = append(s.Faulty, otherSinks(more.Faulty, s.Faulty)...)
 	s.Doubt = cmp.Or(s.Doubt, more.Doubt)
 }
@@ -110,6 +112,7 @@ func (t *Tally) Add(h *model.History) {
 	t.Seen.Add(Observations{
 		Faulty:    otherSinks(review.Sinks, t.Behaviour.Holdings),
 		Questions: slices.Concat(review.Questions, t.Behaviour.Unwritten(h)),
+		Topics:    t.Behaviour.topicsIn(h, review.Records),
 	})
 	t.Seen.Hops.add(t.Behaviour.hopsIn(h))
 	t.Seen.Poison.add(t.Behaviour.poisonIn(h))

@@ -19,7 +19,9 @@ import (
 // State is what a crash would leave of one record in one program.
 type State struct {
 	Program string
-	facts   string // each with a newline
+	// Topic is that of the record, if the program has several streams.
+	Topic string
+	facts string // each with a newline
 	// Committed says that the record will not come again: its offset is committed, or its request has got 2xx.
 	Committed bool
 	// Early says that it is committed, and still lacks a result. A record that is filtered lacks none.
@@ -108,7 +110,7 @@ func (r *Reader) Read(h *model.History, lost map[string]bool) Run {
 // takes reports whether the records of a topic are work for a program. Those of a lookup or a changelog are not.
 func (r *Reader) takes(program, topic string) bool {
 	d := &r.Delivery
-	if topic == d.Topic || slices.Contains(d.Reads, topic) || d.Entities && slices.Contains(d.Joins, topic) {
+	if d.Judges(topic) || slices.Contains(d.Reads, topic) || d.Entities && slices.Contains(d.Joins, topic) {
 		return true
 	}
 	return d.Pipeline != nil && slices.ContainsFunc(d.Pipeline.Hops, func(h props.Hop) bool {

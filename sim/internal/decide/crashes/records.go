@@ -12,11 +12,15 @@ import (
 // record is a record or a request in one program. The events of an entity are several records with one ID.
 type record struct {
 	program, id string
-	offset      int64
-	holder      *process
-	sinks       []*sink // by name
-	committed   string  // the fact, or ""
-	parked      bool    // it needs no result, as after its dead letter
+	topic       string // from which it was fetched, or ""
+	stream      string // see State.Topic
+	// hasPartner says that the test has sent its ID to another topic too. No ID then shows for which of the two a write is.
+	hasPartner bool
+	offset     int64
+	holder     *process
+	sinks      []*sink // by name
+	committed  string  // the fact, or ""
+	parked     bool    // it needs no result, as after its dead letter
 	// needs is the last event that gave it a result which it lacked. surely is that for a write with its ID.
 	needs, surely int64
 	life          []stage
@@ -128,9 +132,30 @@ func (rs *records) add(p *process, id string) *record {
 	return r
 }
 
+// addFetched adds a record of a topic. If that is one for retries, the record stays in the stream that it has come from.
+func (rs *records) addFetched(p *process, id, topic string) *record {
+	d, name := &rs.Delivery, [2]string{p.program, id}
+	earlier := slices.Clone(rs.byID[name])
+	r := rs.add(p, id)
+	if r.topic = topic; d.Streams != nil && d.Judges(topic) {
+		r.stream = topic
+	}
+	for _, other := range earlier {
+		r.stream = cmp.Or(r.stream, other.stream)
+		if isJoin := slices.Contains(d.Joins, topic) || slices.Contains(d.Joins, other.topic); isJoin && !d.Entities {
+			r.hasPartner, other.hasPartner = true, other.hasPartner || other.committed == ""
+		}
+	}
+	return r
+}
+
 // find returns the record for which a process writes to a sink. A relay gets its records by no Fetch, so they begin here.
 func (rs *records) find(p *process, id, sink string) *record {
 	all := rs.byID[[2]string{p.program, id}]
+	isPartnerElsewhere := func(r *record) bool { return r.hasPartner && r.holder != p }
+	if own := slices.DeleteFunc(slices.Clone(all), isPartnerElsewhere); len(own) > 0 {
+		all = own
+	}
 	for i, r := range all {
 		if i == len(all)-1 || r.committed == "" && !r.parked && r.in(sink).writes == 0 {
 			return r
@@ -176,7 +201,7 @@ func (rs *records) fetch(p *process, parts []model.Part) {
 			if one.Kind != model.Data || one.Offset < in.upTo || !known && i < len(in.records) { // a response begins with a whole batch
 				continue
 			} else if !known {
-				in.append(rs.add(p, slices.Max(strings.Split(one.ID, props.And))), one.Offset) // it may refer to earlier records
+				in.append(rs.addFetched(p, slices.Max(strings.Split(one.ID, props.And)), part.Topic), one.Offset) // it may refer to earlier records
 			}
 			rs.deliver(p, in.records[i])
 		}

@@ -16,7 +16,7 @@ type stage struct {
 
 // note adds the present state of a record to its life, if that is new.
 func (r *record) note(seq int64) {
-	now := stage{State: State{Program: r.program, Committed: r.committed != ""}, holder: r.holder, from: seq}
+	now := stage{State: State{Program: r.program, Topic: r.stream, Committed: r.committed != ""}, holder: r.holder, from: seq}
 	for _, k := range r.sinks {
 		switch now.writes += k.most; {
 		case k.most == 0 && k.open:
@@ -51,7 +51,7 @@ func (rs *records) spans(last int64, lost map[string]bool) (all []Span) {
 			}
 			s.lost = s.Committed && lacks && s.from >= r.needs
 			if s.Early = s.lost || s.Committed && s.from < r.needs; s.from < s.to {
-				sure := s.Committed && s.from < r.surely
+				sure := s.Committed && s.from < r.surely && !r.hasPartner
 				all = append(all, Span{Target: Target{State: s.State}, By: s.holder.Incarnation, From: s.from, To: s.to, ID: r.id, Before: before, Sure: sure, Lost: s.lost})
 			}
 			before = s.State

@@ -115,7 +115,7 @@ func (t target) logsIn() bool {
 func (t target) readsBesideGroup() bool {
 	readsOther := func(e model.Event) bool {
 		return e.Proc == t.Proc && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool {
-			return p.Topic != t.plan.namer.delivery.Topic || !t.plan.members[t.Proc]
+			return !t.plan.namer.delivery.Judges(p.Topic) || !t.plan.members[t.Proc]
 		})
 	}
 	return t.atKafka() && (!t.plan.RealTime || slices.ContainsFunc(t.events, readsOther))

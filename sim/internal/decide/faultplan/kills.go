@@ -127,6 +127,7 @@ func (t target) nearestPoint() schedule.Point {
 	if struck || !named || !t.plan.RealTime && !t.healed {
 		return best
 	}
+	kind = t.forItsTopic(kind)
 	every := &run{steps: t.every, strikes: t.strikes}
 	best = every.pointAmong(t.step, kind)
 	for _, label := range situation.Labels {

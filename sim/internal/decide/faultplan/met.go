@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/facts/situation"
 	"github.com/hopcheck/hopcheck/sim/internal/util/collection"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -35,14 +36,27 @@ func (m *metWrites) see(t *Trial, in *run) {
 			continue
 		}
 		for _, action := range struck[schedule.PointOf(s.Event)] {
-			switch action {
-			case schedule.Kill, schedule.Downtime:
-				m.killed = collection.Including(m.killed, s.kind)
-			case schedule.Answer, schedule.Down:
-				m.refused = collection.Including(m.refused, s.kind)
+			for _, kind := range s.kindsByTopic() {
+				switch action {
+				case schedule.Kill, schedule.Downtime:
+					m.killed = collection.Including(m.killed, kind)
+				case schedule.Answer, schedule.Down:
+					m.refused = collection.Including(m.refused, kind)
+				}
 			}
 		}
 	}
+}
+
+// kindsByTopic returns the kind of a step, and the same kind for each further topic in its batch.
+func (s *step) kindsByTopic() []string {
+	all := []string{s.kind}
+	if name, topic := situation.CutTopic(s.kind); topic != "" {
+		for _, other := range s.situation.Topics[1:] {
+			all = append(all, name+situation.ForTopic+other)
+		}
+	}
+	return all
 }
 
 // summary returns the writes for the table of a plan with some verbs.

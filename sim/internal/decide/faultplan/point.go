@@ -35,7 +35,7 @@ func (t target) point() schedule.Point {
 		return plain
 	}
 	if kind, ok := t.pattern(); ok {
-		return t.pointAmong(t.step, kind+label)
+		return t.pointAmong(t.step, t.forItsTopic(kind)+label)
 	}
 	return plain
 }
@@ -56,6 +56,14 @@ func (t target) pattern() (kind string, ok bool) {
 	const longest = schedule.MaxLine / 4
 	kind = strings.ReplaceAll(t.plan.namer.patterns(t.Event)[t.part], ";", "*") // recipes have semicolons between their lines
 	return kind, t.is(kind) && len(kind) <= longest && kind == model.Printable(kind)
+}
+
+// forItsTopic narrows a pattern to the topic of the request, if that is one of several streams.
+func (s *step) forItsTopic(pattern string) string {
+	if s.topic == "" {
+		return pattern
+	}
+	return pattern + situation.ForTopic + s.topic
 }
 
 // label returns what sets the request apart from others of its kind, or "".
@@ -79,7 +87,7 @@ func (t target) rivals(such func(*step) bool) bool {
 // is reports whether the request is among those that a point counts.
 func (s *step) is(among string) bool {
 	kind, label := situation.Cut(among)
-	return s.situation.Has(label) && situation.Fits(kind, situation.Names(s.Event)[s.part])
+	return s.situation.Has(label) && s.situation.IsFor(kind) && situation.Fits(kind, situation.Names(s.Event)[s.part])
 }
 
 // pointAmong returns the point of a request among some others, or among all if that is "".

@@ -44,7 +44,7 @@ type recordWrite struct {
 // recordWrites finds them in a run without faults.
 func (p *Plan) recordWrites(h *model.History, in *run) (all []*recordWrite) {
 	firstID := math.MaxInt // each real run has other IDs
-	for e := range model.Inputs(h, p.namer.delivery.Topic) {
+	for e := range p.namer.delivery.Inputs(h) {
 		if n := rows.Number(e.Record.ID); n >= 0 {
 			firstID = min(firstID, n)
 		}

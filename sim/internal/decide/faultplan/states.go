@@ -19,8 +19,8 @@ type states struct {
 	incomplete bool // it is known that they do not
 	moments    int
 	all        []*state
-	known      map[crashes.Target]*state // nil for one that the bound has cut
-	counts     [urgencies]int
+	known      map[crashes.Target]*state  // nil for one that the bound has cut
+	counts     map[string]*[urgencies]int // by the topic of a state
 }
 
 // urgency orders the kills in states.
@@ -35,7 +35,7 @@ const (
 	urgencies
 )
 
-// mostStates bounds those of each urgency.
+// mostStates bounds those of each urgency, for each topic.
 const mostStates = 48
 
 // state is one, or a pair.
@@ -67,7 +67,7 @@ func (p *Plan) seeStates(t *Trial, in *run, o Outcome) {
 	}
 	first, fates, lost := p.states == nil, make(map[string]*props.Fate), make(map[string]bool)
 	if first {
-		p.states = &states{reader: crashes.Reader{Delivery: p.namer.delivery, Procs: p.Procs}, known: map[crashes.Target]*state{}}
+		p.states = &states{reader: crashes.Reader{Delivery: p.namer.delivery, Procs: p.Procs}, known: map[crashes.Target]*state{}, counts: map[string]*[urgencies]int{}}
 	}
 	for i, f := range o.Records {
 		if f.Lost || f.Repeated || f.Partial || f.Doubt != "" {
@@ -121,7 +121,9 @@ func (p *Plan) stateOf(span *crashes.Span, t *Trial) *state {
 		case calm:
 			s.urgency = usualOne
 		}
-		if all.counts[s.urgency]++; all.counts[s.urgency] > mostStates {
+		counts := cmp.Or(all.counts[span.State.Topic], new([urgencies]int))
+		all.counts[span.State.Topic] = counts
+		if counts[s.urgency]++; counts[s.urgency] > mostStates {
 			s = nil
 		} else {
 			all.all = append(all.all, s)
@@ -180,9 +182,12 @@ func (all *states) summary(oneProgram bool) *cover.Crashes {
 	if all == nil || len(all.all) == 0 {
 		return nil
 	}
-	c := &cover.Crashes{Moments: all.moments, Incomplete: all.incomplete, Cut: len(all.known) - len(all.all), CutEarly: max(all.counts[early]-mostStates, 0)}
+	c := &cover.Crashes{Moments: all.moments, Incomplete: all.incomplete, Cut: len(all.known) - len(all.all)}
+	for _, counts := range all.counts {
+		c.CutEarly += max(counts[early]-mostStates, 0)
+	}
 	named := func(s crashes.State) cover.State {
-		return cover.State{Program: map[bool]string{false: s.Program}[oneProgram], Facts: s.Facts(), Early: s.Early}
+		return cover.State{Program: map[bool]string{false: s.Program}[oneProgram], Topic: s.Topic, Facts: s.Facts(), Early: s.Early}
 	}
 	for _, s := range all.all {
 		one := named(s.State)

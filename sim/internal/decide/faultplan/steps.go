@@ -51,7 +51,8 @@ func turnsOf(e *model.Event) int {
 type step struct {
 	*model.Event
 	situation situation.Situation
-	kind      string
+	kind      string // it ends with topic, if that is not ""
+	topic     string // the one among several streams that it is for
 	part      int    // the index of its kind among those of the event
 	row       string // kind and path
 	path      string // retry, atShutdown, inRebalance, afterError, atStart, atRestart, atTakeover or ""
@@ -134,6 +135,9 @@ func (p *Plan) read(t *Trial, h *model.History) *run {
 			kinds := p.namer.names(e)
 			for part, of := range in.Sends(e, kinds) {
 				s := &step{Event: e, situation: of, kind: p.prefix(e.Proc) + kinds[part], part: part, class: c, healed: healed}
+				if s.topic = p.streamOf(of); s.topic != "" {
+					s.kind += situation.ForTopic + s.topic
+				}
 				s.duringProbe = in.probed
 				in.complete(s, r.events)
 				r.every = append(r.every, s)
@@ -147,6 +151,14 @@ func (p *Plan) read(t *Trial, h *model.History) *run {
 	r.dropReadsOfHealthCheck()
 	p.nameRows(t, r.steps)
 	return r
+}
+
+// streamOf returns the topic that a request is for, if the program has several streams. One for several is for the first of them.
+func (p *Plan) streamOf(s situation.Situation) string {
+	if d := &p.namer.delivery; d.Streams != nil && len(s.Topics) > 0 && d.Judges(s.Topics[0]) {
+		return s.Topics[0]
+	}
+	return ""
 }
 
 // dropReadsOfHealthCheck leaves out the kinds of read that come only during probes, such as GET /ping. No record depends on them.

@@ -111,9 +111,9 @@ func (b *Baseline) resetIfInputChanged(fingerprint string) (wasReset bool) {
 }
 
 // inputFingerprint names the records of a run, whatever their order.
-func inputFingerprint(h *model.History, topic string) string {
+func inputFingerprint(h *model.History, d props.Delivery) string {
 	var all []string
-	for e := range model.Inputs(h, topic) {
+	for e := range d.Inputs(h) {
 		all = append(all, e.Record.Key+e.Record.Digest)
 	}
 	slices.Sort(all)

@@ -45,7 +45,7 @@ func (t *Tester) PlayUnconfirmed(ctx context.Context, s schedule.Schedule) Run {
 		return run
 	}
 	// The user's function for records may depend on more than the seed.
-	wasReset := t.Baseline.resetIfInputChanged(inputFingerprint(run.History, t.Profile.Delivery.Topic))
+	wasReset := t.Baseline.resetIfInputChanged(inputFingerprint(run.History, t.Profile.Delivery))
 	if wasReset {
 		return t.PlayUnconfirmed(ctx, s)
 	}

@@ -150,6 +150,11 @@ func (t Timing) Records(shape string, usual, flood, partitions int) int {
 	return usual
 }
 
+// RecordsInTurns is [Timing.Records] for so many topics together. Each gets the usual records and its batches, but they share a flood.
+func (t Timing) RecordsInTurns(shape string, usual, flood, partitions, topics int) int {
+	return topics * t.Records(shape, usual, (flood+topics-1)/topics, partitions)
+}
+
 // MayWait returns below how many records at the end of each partition may stay unprocessed. It is 0 if a timer flushes them.
 func (t Timing) MayWait() int {
 	if !t.OnlyBySize() {

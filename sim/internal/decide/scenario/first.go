@@ -42,7 +42,7 @@ func (w World) FirstRows(all []engine.Input) *serve.FirstRows {
 		if id := ownID(w.Identify, in); !seen[id] {
 			number, _ := strconv.Atoi(id) // only the mark {n} depends on it
 			seen[id] = true
-			file.Each = append(file.Each, func(text string) string { return input.Fill(text, id, number-lowestID) })
+			file.Each = append(file.Each, func(text string) string { return input.Fill(text, id, (number-lowestID)/w.Hop.Source.Turns()) })
 		}
 	}
 	if file.Each == nil {

@@ -20,7 +20,7 @@ type HopInput struct {
 	Values func(schedule.Schedule) []tap.Raw
 	// RecordsMade returns how many records are made for a run, with those for Hop.With.
 	RecordsMade func(schedule.Schedule) int
-	// Records, Generator and Run are those of the hop.
+	// Records counts those of a usual run, in all topics. Generator and Run are those of the hop.
 	Records   int
 	Generator func(id string) *rapid.Generator[engine.Input]
 	Run       func(context.Context) error

@@ -17,6 +17,9 @@ import (
 // A risk is the name of some faults or of a shape of input, such as "crash" or "flood". A user who lists it in Without accepts
 // that risk, and the test leaves it out. A new risk goes into [Risks], and into hasRisk if it covers faults.
 
+// TopicRisk begins an accepted risk that names a topic: "topic:refunds". The program reads it, and the test sends it no records.
+const TopicRisk = "topic:"
+
 // Some of the [Risks].
 const (
 	FencingRisk      = "fencing"
@@ -52,7 +55,7 @@ const (
 //	hot-partition   all records of a flood go to one partition
 //	near-limit      a large record only just fits into its topic
 //
-// Without can also name the untested cells in a row of the fault table: see [cover.UntestedRisk].
+// Without can also name the untested cells in a row of the fault table, or a topic: see [IsRisk].
 func Risks() []string {
 	ofCluster := append(schedule.Shapes(), schedule.Leaderless, schedule.PartialTopic, schedule.Denied, schedule.Trickle)
 	return append(append(schedule.VerbNames(), ofCluster...), RejectionRisk, schedule.Bursts, schedule.Backlog, schedule.Flood,
@@ -61,10 +64,16 @@ func Risks() []string {
 		faultplan.MidnightRisk, schedule.PartialBatch, faultplan.RecoveryRisk, LateResponseRisk, schedule.NewGroup, schedule.Poison)
 }
 
+// IsRisk reports whether a name is one of [Risks], or begins with [cover.UntestedRisk] or [TopicRisk].
+func IsRisk(name string) bool {
+	begins := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
+	return slices.Contains(Risks(), name) || slices.ContainsFunc([]string{cover.UntestedRisk, cover.GapRisk, TopicRisk}, begins)
+}
+
 // CheckRisks returns an error if Without names an unknown risk, or leaves no fault.
 func (w World) CheckRisks() error {
 	for _, name := range w.Without {
-		if !slices.Contains(Risks(), name) && !strings.HasPrefix(name, cover.UntestedRisk) && !strings.HasPrefix(name, cover.GapRisk) {
+		if !IsRisk(name) {
 			return fmt.Errorf("world %q: Without: no risk is %q%s; there are %s", w.Name, name,
 				spelling.DidYouMean(name, Risks()), strings.Join(Risks(), ", "))
 		}

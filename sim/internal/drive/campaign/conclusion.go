@@ -20,6 +20,8 @@ type Conclusion struct {
 	Reason string `json:"reason,omitempty"`
 	// Answers has one for each guarantee of a hop. There are none after a failure, or if the runs have shown too little.
 	Answers []claims.Answer `json:"answers,omitempty"`
+	// Topics has one for each topic that is judged, if there are Answers and several topics.
+	Topics []claims.TopicAnswer `json:"topics,omitempty"`
 	// Holdings are the sinks of a hop after the failure. Otherwise they are those without faults, and then those that
 	// only other runs have.
 	Holdings []props.Holding `json:"holdings,omitempty"`
@@ -75,6 +77,7 @@ func (c Campaign) concludeHop(conclusion *Conclusion, r *Report, facts verdict.F
 	default:
 		conclusion.Holdings = c.Tally.Holdings()
 		conclusion.Answers = claims.WithDoubts(c.Tally.Answers(), r.Doubts)
+		conclusion.Topics = c.Tally.TopicAnswers()
 	}
 	if r.Failure == nil || r.Interrupted != nil {
 		conclusion.Questions = c.Tally.Questions()

@@ -182,7 +182,7 @@ func writeSinks(b *strings.Builder, h *model.History, broken []props.Broken) {
 	if !ok {
 		return
 	}
-	fmt.Fprintf(b, "\nat the end, after %s:%s\n", fit.Count(claims.CountInput(h, d.Topic), "record"), props.HoldingLines(d.Account(h).Sinks))
+	fmt.Fprintf(b, "\nat the end, after %s:%s\n", fit.Count(claims.CountInput(h, d.Topics()...), "record"), props.HoldingLines(d.Account(h).Sinks))
 	if len(broken) > 0 && claims.Advice(broken[0], nil) != "" {
 		b.WriteString(claims.Advice(broken[0], nil) + "\n")
 	}

@@ -1,6 +1,8 @@
 package campaign
 
 import (
+	"slices"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/facts/inhand"
@@ -29,9 +31,9 @@ func (r *reportBuilder) countFaultsDuringProcessing(h *model.History) {
 // add counts the faults of a run. A process is busy with a record between its Fetch and its commit. If the work goes on after the commit,
 // as with the relay of an outbox, it is busy until the last sink. An HTTP request keeps it busy until the response and the last write.
 func (n *InHand) add(h *model.History, d *props.Delivery) {
-	topic, programOf := d.Topic, func(string) string { return "" }
+	topics, programOf := d.Topics(), func(string) string { return "" }
 	if d.Pipeline != nil { // each program has its own input and sinks
-		topic, programOf = "", props.HopOf
+		topics, programOf = []string{""}, props.HopOf
 	}
 	type process struct {
 		inhand.Process
@@ -62,7 +64,8 @@ func (n *InHand) add(h *model.History, d *props.Delivery) {
 		case e.Kind.Injected():
 			owesWrite := d.Request != "" && d.Pipeline == nil && rest.Owes()
 			servesOthers := d.Pipeline != nil && p.GetsRecordsElsewhere()
-			if p.Holds(view, topic) || e.Seq < p.busyUntil || p.openRequests > 0 || owesWrite || servesOthers || beginsAtDelivery(e) {
+			holds := slices.ContainsFunc(topics, func(topic string) bool { return p.Holds(view, topic) })
+			if holds || e.Seq < p.busyUntil || p.openRequests > 0 || owesWrite || servesOthers || beginsAtDelivery(e) {
 				n.count(e)
 			}
 		}

@@ -77,7 +77,7 @@ func recordNumbersToRefuse(values []tap.Raw, distinct []int, records int, exact 
 func distinctValues(all []tap.Raw, withKeys bool) (indexes []int) {
 	known := make(map[string]bool)
 	for i, r := range all {
-		text := fmt.Sprintf("%q %q", r.Value, r.Headers)
+		text := fmt.Sprintf("%s %q %q", r.Topic, r.Value, r.Headers)
 		if withKeys {
 			text += string(r.Key)
 		}

@@ -32,7 +32,7 @@ func (r *reportBuilder) addRunToReportedBounds(s schedule.Schedule, h *model.His
 	if r.runner.canDetectLossForInput(s.Input) {
 		b.QuietS = max(b.QuietS, s.Idle().Seconds())
 		if schedule.Floods(s.Input) {
-			b.Backlog = max(b.Backlog, claims.CountInput(h, r.tally.Behaviour.Topic))
+			b.Backlog = max(b.Backlog, claims.CountInput(h, r.tally.Behaviour.Topics()...))
 		}
 	}
 }

@@ -21,6 +21,9 @@ func (r *Report) Result(w scenario.World, columns int, replay func(file string) 
 	for _, sink := range conclusion.Holdings {
 		result.Sinks = append(result.Sinks, sink.String())
 	}
+	for _, topic := range conclusion.Topics {
+		result.Topics = append(result.Topics, topic.String())
+	}
 	if conclusion.Status == verdict.Held {
 		result.Bounds = &r.Bounds
 		result.NeverRan = r.Branches.NeverRan()

@@ -47,7 +47,7 @@ func generatedRecordsIn(w scenario.World, s schedule.Schedule) (selected []shrin
 	}
 	input := w.Hop.Input
 	rng := scenario.TrafficRand(s.Seed)
-	for n := range input.RecordsMade(s) {
+	for n := 0; n < input.RecordsMade(s); n += w.Hop.Source.Turns() { // the others are samples of further topics
 		generator := input.Generator(rows.ID(n))
 		seed := scenario.NextRecordSeed(rng)
 		drawn := rapidcheck.Example(generator, seed)

@@ -119,6 +119,9 @@ func withProperties(f Found) Found {
 			b.Claims = append(b.Claims, string(claims.SameTotals))
 		}
 	}
+	for _, topic := range b.UnfedTopics {
+		b.FirstQuestions = append(b.FirstQuestions, claims.TopicQuestion(topic, scenario.TopicRisk+topic))
+	}
 	w.Properties, w.Measured = b.Properties()
 	w.Hop.TimePerRecord = b.InputProfile.TimePerRecord
 	b.CacheReviews()
@@ -135,10 +138,10 @@ func addEvidence(w *scenario.World, b claims.Behaviour) {
 	if !slices.Contains(w.Without, "crash") {
 		w.Sometimes = []props.Sometimes{props.SometimesCrash()}
 	}
-	w.Evidence = []props.Evidence{{Name: scenario.RecordsJudged, Count: func(h *model.History) int { return claims.CountInput(h, b.Topic) }}}
+	w.Evidence = []props.Evidence{{Name: scenario.RecordsJudged, Count: func(h *model.History) int { return claims.CountInput(h, b.Topics()...) }}}
 	for _, name := range w.Procs() {
 		w.Evidence = append(w.Evidence, props.Evidence{Name: name, Count: func(h *model.History) int {
-			if hasFetched(h, name, b.Topic) {
+			if hasFetched(h, name, b.Delivery) {
 				return 1
 			}
 			return 0
@@ -146,9 +149,9 @@ func addEvidence(w *scenario.World, b claims.Behaviour) {
 	}
 }
 
-// hasFetched reports whether a process has asked for records of a topic.
-func hasFetched(h *model.History, proc, topic string) bool {
+// hasFetched reports whether a process has asked for records that are judged.
+func hasFetched(h *model.History, proc string, d props.Delivery) bool {
 	return slices.ContainsFunc(h.Events(), func(e model.Event) bool {
-		return e.Proc == proc && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Topic == topic })
+		return e.Proc == proc && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return d.Judges(p.Topic) })
 	})
 }

@@ -45,12 +45,15 @@ func (runs *discoveryRuns) playUsualPace(w scenario.World) (err error) {
 	return cmp.Or(checkCanRestart(before, runs.last), CommitsElsewhere(runs.last))
 }
 
-// playIdle runs the program without records, and keeps the history in runs.last. A stated input topic is created first, because
-// the program may not ask for it by name. If it subscribes by a regular expression and finds nothing, it runs again with a topic
+// playIdle runs the program without records, and keeps the history in runs.last. Stated input topics are created first, because
+// the program may not ask for them by name. If it subscribes by a regular expression and finds nothing, it runs again with a topic
 // that matches.
 func (runs *discoveryRuns) playIdle(idle scenario.World) (err error) {
 	if runs.hop.Topic != "" && runs.hop.Request == "" {
 		addTopic(&idle, runs.hop.Topic)
+	}
+	for _, topic := range runs.hop.source.Streams {
+		addTopic(&idle, topic)
 	}
 	if runs.last, err = runs.play(idle, input.UsualPace); err != nil || runs.hop.Topic != "" {
 		return err

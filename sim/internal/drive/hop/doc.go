@@ -15,7 +15,7 @@
 //	how their IDs are found in its output           ids.go
 //	what exists before it starts                    first_data.go, and missing_rows.go if that is too little
 //	input by HTTP requests                          producer.go, requests.go, sequences.go
-//	which topics and groups it has                  topics.go, reading.go, groups.go for a new group at each start
+//	which topics and groups it has                  topics.go, reading.go, streams.go for several, groups.go for a new group at each start
 //	when it is done with its input                  drained.go by its commits, rest.go without commits
 //	several programs                                pipeline.go
 //	programs that flush slowly                      timing.go, and timing_notes.go for what the user is told

@@ -11,10 +11,13 @@ import (
 
 // drained returns a function that reports whether each partition of the input and of the other topics was committed to
 // its end by some group. For mayWait, see uncommittedRecordsAllowed.
-func drained(groups []string, input string, others []string, mayWait int) func(*model.View) bool {
+func drained(groups, inputs, others []string, mayWait int) func(*model.View) bool {
 	return func(v *model.View) bool {
-		return isCommitted(v, groups, input, true, uncommittedRecordsAllowed(v, input, mayWait)) &&
-			!slices.ContainsFunc(others, func(topic string) bool { return !isCommitted(v, groups, topic, false, 0) })
+		inputWaits := func(topic string) bool {
+			return !isCommitted(v, groups, topic, true, uncommittedRecordsAllowed(v, topic, mayWait))
+		}
+		otherWaits := func(topic string) bool { return !isCommitted(v, groups, topic, false, 0) }
+		return !slices.ContainsFunc(inputs, inputWaits) && !slices.ContainsFunc(others, otherWaits)
 	}
 }
 

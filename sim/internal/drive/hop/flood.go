@@ -9,7 +9,6 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim/internal/decide/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
-	"github.com/hopcheck/hopcheck/sim/internal/play/input"
 	"github.com/hopcheck/hopcheck/sim/internal/util/harness"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -50,7 +49,7 @@ func (h Hop) tryFlood(b claims.Behaviour) (flood triedFlood, _ error) {
 	}
 	runtimeErr, _ := errors.AsType[runtime.Error](err)
 	isPastList := runtimeErr != nil && strings.Contains(runtimeErr.Error(), "out of range")
-	isAfterUsualRun := flood.records >= h.Records && flood.records <= h.Records+input.ExtraIDs(h.With)
+	isAfterUsualRun := flood.records >= h.usualRecords() && flood.records <= h.usualRecords()+h.extraIDs()
 	if !isPastList && !isAfterUsualRun {
 		return flood, fmt.Errorf("%w\nThat was record %d of a flood. If there are no more, set Hop.Records", err, flood.records+1)
 	}
@@ -75,9 +74,9 @@ func (h Hop) whyNoFlood(b claims.Behaviour, tried triedFlood) (why string, canMa
 		return "", false
 	case h.flood == 0:
 		return "Hop.Records says how many records a run has", false
-	case tried.records <= h.Records && tried.end != "":
+	case tried.records <= h.usualRecords() && tried.end != "":
 		return "Hop.Record makes too few records (" + tried.end + ")", false
-	case tried.records <= h.Records:
+	case tried.records <= h.usualRecords():
 		return "Hop.Record makes too large records", false
 	case hasLimit("retention.bytes") || hasLimit("max.message.bytes"):
 		return "Hop.Config limits the bytes of the topic", true

@@ -8,7 +8,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/decide/rapidcheck"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
-	"github.com/hopcheck/hopcheck/sim/internal/play/input"
 	"github.com/hopcheck/hopcheck/sim/internal/servers/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
@@ -20,6 +19,9 @@ import (
 // makesRecords reports whether a function makes the records of the input. Otherwise samples do.
 func (h Hop) makesRecords() bool { return h.Record != nil || h.Generator != nil }
 
+// makesRecord reports whether that function makes the record with a number. It makes only those of the first topic.
+func (h Hop) makesRecord(n int) bool { return h.makesRecords() && n%h.source.Turns() == 0 }
+
 // makeRecord returns the next record from Generator or Record.
 func (h Hop) makeRecord(id string, rng *rand.Rand) engine.Input {
 	if h.Generator == nil {
@@ -30,7 +32,7 @@ func (h Hop) makeRecord(id string, rng *rand.Rand) engine.Input {
 
 // recordsMade returns how many records are made for a run, with those for Hop.With.
 func (h Hop) recordsMade(s schedule.Schedule) int {
-	return h.recordsOf(s) + input.ExtraIDs(h.With)
+	return h.recordsOf(s) + h.extraIDs()
 }
 
 // valuesIn returns what the input of a run looks like apart from its IDs: the samples, or else its records with each ID replaced
@@ -40,7 +42,11 @@ func (h Hop) valuesIn(s schedule.Schedule) (all []tap.Raw) {
 		return h.source.Samples()
 	}
 	rng := scenario.TrafficRand(s.Seed)
-	for n := range h.Records {
+	for n := range h.usualRecords() {
+		if !h.makesRecord(n) {
+			all = append(all, h.source.Sample(n))
+			continue
+		}
 		in := h.makeRecord(rows.ID(n), rng)
 		r := tap.Raw{Key: withoutID(in.Key, rows.ID(n)), Value: withoutID(in.Value, rows.ID(n))}
 		for _, header := range in.Headers {

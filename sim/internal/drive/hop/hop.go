@@ -39,6 +39,7 @@ type Hop struct {
 	// Discovery finds these out.
 
 	renewing []renewal     // what it reads in a new group at each start: see groups.go
+	joins    bool          // its further topics need the IDs of the first one: see samples.go
 	later    *input.Later  // nil, unless further records must close its windows: see windows.go
 	timing   policy.Timing // when it flushes, if it is a slow sink: see timing.go
 	// makesWholeFloods says that Record can make all records of a flood. A panic of it is then a failure, and not the end of its
@@ -96,7 +97,7 @@ func (h Hop) withDefaults() Hop {
 		h.flood = input.FloodSize(int(h.Partitions))
 	}
 	if h.Records == 0 {
-		h.Records = input.DefaultRecords(h.Input, h.Topic, h.makesRecords())
+		h.Records = input.DefaultRecords(h.Input, h.sampleOptions())
 	}
 	if h.Replicas == 0 {
 		h.Replicas = 2

@@ -13,7 +13,7 @@ import (
 
 // reader returns what finds the IDs of the input in the rows that the program writes.
 func (h Hop) reader() rows.Reader {
-	count := h.mostRecords() + input.ExtraIDs(h.With)
+	count := h.mostRecords() + h.extraIDs()
 	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true, Keys: h.Keys()}.With(h.schemas())
 }
 

@@ -36,12 +36,12 @@ func (h Hop) shaped(topic string, s schedule.Schedule) func(*rand.Rand) []engine
 func (h Hop) plan(topic string, s schedule.Schedule, rng *rand.Rand) input.Plan {
 	timing := policy.TimingOf(s)
 	p := input.Plan{
-		Topic: topic, Records: h.recordsOf(s), With: h.With, Shape: s.Input, Seed: s.Seed,
+		Topic: topic, Turns: h.source.Turns(), Records: h.recordsOf(s), With: h.With, Shape: s.Input, Seed: s.Seed,
 		Times: timing.Arrivals, FillsBatches: s.Batch > 0, NeedsAll: h.makesWholeFloods,
 		Begin: inputBegins, Span: cmp.Or(s.Trickles(), time.Duration(h.Records)*inputGap), Reader: h.reader(), Postpones: s.Postpones,
 		Limit: h.Config["max.message.bytes"], SharesKeys: h.source != nil && len(h.source.Further) > 0,
 		Record: func(n int) engine.Input {
-			if !h.makesRecords() {
+			if !h.makesRecord(n) {
 				return h.source.Record(rows.ID(n), n)
 			}
 			drawn := h.makeRecord(rows.ID(n), rng) // also if it is replaced, so that later records stay the same
@@ -60,7 +60,13 @@ func (h Hop) recordsOf(s schedule.Schedule) int {
 	return min(h.recordsFor(s.Input, policy.TimingOf(s)), h.mostRecords())
 }
 
-// recordsFor returns how many records a run has with a shape of input.
+// usualRecords returns how many records a usual run has in all topics.
+func (h Hop) usualRecords() int { return h.Records * h.source.Turns() }
+
+// extraIDs returns how many IDs the records of Hop.With need.
+func (h Hop) extraIDs() int { return input.Plan{With: h.With, Turns: h.source.Turns()}.ExtraIDs() }
+
+// recordsFor returns how many records a run has with a shape of input, in all topics.
 func (h Hop) recordsFor(shape string, timing policy.Timing) int {
-	return timing.Records(shape, h.Records, h.flood, int(h.Partitions))
+	return timing.RecordsInTurns(shape, h.Records, h.flood, int(h.Partitions), h.source.Turns())
 }

@@ -69,7 +69,7 @@ func (about Description) World() scenario.World {
 	w.Topics = about.Topics
 	w.Groups = about.Groups
 	w.ReadBy(rows.Reader{Count: about.IDs, Small: about.IDs > 0})
-	w.Drained = drained(about.Groups, about.Delivery.Topic, about.Delivery.Reads, about.Timing.MayWait())
+	w.Drained = drained(about.Groups, about.Delivery.Topics(), about.Delivery.Reads, about.Timing.MayWait())
 	if isJudgedAtRest := about.Delivery.Rest > 0; isJudgedAtRest {
 		w.Drained = func(*model.View) bool { return true }
 		w.Rest = engine.Patience{Long: about.Delivery.Rest}.Full()

@@ -23,7 +23,7 @@ func checkSinksWork(b claims.Behaviour) error {
 			return message.Errorf("%w: without faults, the program reports a topic that does not exist:\n  %s\n%s", verdict.ErrNotTested, line, createTopic(name))
 		}
 	}
-	for _, r := range baselineerrors.RefusingSinks(claims.CountInput(b.Baseline[0], b.Topic), b.Baseline...) {
+	for _, r := range baselineerrors.RefusingSinks(claims.CountInput(b.Baseline[0], b.Topics()...), b.Baseline...) {
 		ignored := slices.ContainsFunc(b.Sinks, func(s props.Sink) bool { return s.Role == props.Ignored && s.Names(r.Sink) })
 		if ignored || slices.ContainsFunc(b.Holdings, func(h props.Holding) bool { return h.Name == r.Sink && h.Records > 0 }) {
 			continue

@@ -148,7 +148,7 @@ func privateTopics(h *model.History, inputTopic string) []string {
 		}
 	}
 	audit := model.Audit(h)
-	return slices.DeleteFunc(otherCommittedTopics(h, inputTopic), func(topic string) bool {
+	return slices.DeleteFunc(otherCommittedTopics(h, []string{inputTopic}), func(topic string) bool {
 		written := slices.ContainsFunc(audit.Topic(topic), func(l model.Log) bool { return l.End > 0 })
 		mayGetOtherWriter := !written && !namesPrivateTopic.MatchString(topic) // another program may write it after a fault
 		return len(users[topic]) > 1 || mayGetOtherWriter

@@ -55,12 +55,12 @@ func topicsAndGroupsBy(h *model.History, selects func(proc string) bool) (topics
 
 // otherCommittedTopics returns the topics beside the input that the program reads and commits, such as one for retries. A run must
 // wait for these commits too. The changelog of a state store is read without them.
-func otherCommittedTopics(h *model.History, input string) []string {
+func otherCommittedTopics(h *model.History, inputs []string) []string {
 	reads, _ := topicsAndGroups(h)
 	audit := model.Audit(h)
 	return slices.DeleteFunc(reads, func(topic string) bool {
 		isChangelog := strings.HasSuffix(topic, "-changelog") || strings.HasPrefix(topic, "changelog__")
-		return topic == input || isChangelog || isReadWithoutCommits(audit, topic)
+		return slices.Contains(inputs, topic) || isChangelog || isReadWithoutCommits(audit, topic)
 	})
 }
 

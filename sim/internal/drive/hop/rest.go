@@ -68,7 +68,7 @@ func findRest(runs *discoveryRuns, f Found, drained func(*model.View) bool) (Fou
 		addTopic(&f.World, log.Topic)
 	}
 	if h.Request == "" {
-		f.Behaviour.Reads = otherCommittedTopics(runs.last, f.Behaviour.Topic)
+		f.Behaviour.Reads = otherCommittedTopics(runs.last, f.Behaviour.Topics())
 	}
 	f.World.Rest = measureRest(runs.last, f, least)
 	f.Behaviour.Rest = f.World.Rest.Long

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/play/input"
@@ -18,20 +19,25 @@ import (
 
 // withSource reads the samples into h.source. They may name the input topic too.
 func (h Hop) withSource() (_ Hop, err error) {
-	h.source, err = input.Load(h.Input, h.Topic, h.makesRecords(), h.Records)
+	h.source, err = input.Load(h.Input, h.sampleOptions())
 	t, wrong := request.Parse(h.Request)
 	secret.LearnSamples(t.Data()...)
 	if errors.Is(err, input.ErrNoID) && wrong == nil && t.HasID() {
 		// The samples have no place for an ID, but the request has one, as in its path. Put it into the key, which is never sent.
 		keyed := slices.Clone(h.Input)
 		keyed[0].ID = "key"
-		h.source, err = input.Load(keyed, h.Topic, h.makesRecords(), h.Records)
+		h.source, err = input.Load(keyed, h.sampleOptions())
 	}
 	if err == nil {
 		h.Topic = h.source.Topic
 		err = h.source.Bind(h.source.Topic, h.schemas())
 	}
 	return h, asInputError(err)
+}
+
+// sampleOptions says how the samples are read. A pipeline has one stream, and so do requests.
+func (h Hop) sampleOptions() input.Options {
+	return input.Options{Topic: h.Topic, Own: h.makesRecords(), Records: h.Records, Joined: h.joins || h.Pipeline != nil || h.Request != ""}
 }
 
 // asInputError returns err as a mistake in Hop.Input, or nil.
@@ -42,25 +48,36 @@ func asInputError(err error) error {
 	return message.Wrongf("%s%w", message.InInput, err)
 }
 
-// discoverJoin is [Hop.discoverAsStated] with a second try. A program that writes nothing, and reads topics without input, may be
-// a join. It then gets each record in all of these topics.
+// discoverJoin is [Hop.discoverAsStated] with a second try. A program that writes nothing, or nothing for one of its streams, may be
+// a join. All its topics then get the IDs of the first one, and those without samples a copy of each record.
 func (h Hop) discoverJoin(name string, play simulate.BaselinePlayer) (Found, error) {
 	first, err := h.discoverAsStated(name, play)
-	unfed := first.Behaviour.UnfedTopics
-	if !errors.As(err, new(NoEffect)) || len(unfed) == 0 {
+	b := first.Behaviour
+	streams := b.Topics()[1:]
+	hasNoEffect := errors.As(err, new(NoEffect)) && len(b.UnfedTopics)+len(streams) > 0
+	if !hasNoEffect && !errors.Is(err, errUncommittedStream) && (err != nil || !hasIdleStream(b)) {
 		return first, err
 	}
-	h.Topic = first.Behaviour.Topic
-	for _, topic := range unfed {
+	var copied []string
+	if hasNoEffect {
+		copied = b.UnfedTopics
+	}
+	h.Topic, h.joins = b.Topic, true
+	for _, topic := range copied {
 		h.Input = append(slices.Clip(h.Input), input.Samples{Topic: topic})
 	}
-	if joined, err := h.discoverAsStated(name, play); err == nil {
-		joined.Behaviour.CopiedTopics = unfed
-		joined.World.Hop.Judge.CopiedTopics = unfed
+	isNew := func(sink props.Holding) bool {
+		return !b.HasSink(func(known props.Holding) bool { return known.Name == sink.Name })
+	}
+	if joined, failure := h.discoverAsStated(name, play); failure == nil && (err != nil || joined.HasSink(isNew)) {
+		joined.CopiedTopics, joined.PairedTopics = copied, streams
+		joined.World.Hop.Judge.CopiedTopics, joined.World.Hop.Judge.PairedTopics = copied, streams
 		return joined, nil
 	}
-	for _, note := range first.Behaviour.InputNotes() {
-		err = message.Errorf("%w\n%s", err, note)
+	if err != nil {
+		for _, note := range b.NoEffectNotes() {
+			err = message.Errorf("%w\n%s", err, note)
+		}
 	}
 	return first, err
 }

@@ -1,9 +1,8 @@
 package hop
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -12,7 +11,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/servers/lakeaudit"
 	"github.com/hopcheck/hopcheck/sim/internal/simulation/run"
-	"github.com/hopcheck/hopcheck/sim/internal/util/collection"
 )
 
 // findEnd is the second step of discovery. It runs the program with records, to find out when a run can end: when its groups have
@@ -30,7 +28,8 @@ func findEnd(runs *discoveryRuns, f Found) (_ Found, err error) {
 		return f, err
 	}
 	f.Behaviour.FirstInput = append(f.Behaviour.FirstInput, runs.paces.FirstInput...)
-	if f.Behaviour.Joins, f.Behaviour.UnfedTopics, err = furtherTopics(f.Behaviour, runs.last); err != nil {
+	f.Behaviour.Joins, f.Behaviour.UnfedTopics = joinedTopics(f.Behaviour, runs.last), f.Hop.unfedTopics(runs.last)
+	if err := checkReads(runs.last, slices.Concat(f.Hop.source.Streams, f.Behaviour.Joins)); err != nil {
 		return f, err
 	}
 	f.World.Hop.EndWait, err = findEndWait(runs, f)
@@ -58,48 +57,24 @@ func findCommits(runs *discoveryRuns, f Found) (_ Found, err error) {
 		addTopic(&f.World, log.Topic)
 	}
 	f.Behaviour.Group, err = f.Hop.group(runs.last, f.Behaviour.Topic)
+	if err := cmp.Or(err, checkReads(runs.last, f.Hop.source.Streams)); err != nil {
+		return f, err
+	}
+	f.Behaviour.Streams, err = streamsWithGroups(f.Behaviour, runs.last)
 	return f, err
 }
 
 // waitingForCommits lets later runs wait for the topics and groups of one run. waitsForMore says that some of these are new.
 func waitingForCommits(f Found, h *model.History) (_ Found, waitsForMore bool) {
 	isLookup := func(topic string) bool { return slices.Contains(f.Hop.source.Lookups, topic) } // it needs no commits
-	reads := slices.DeleteFunc(otherCommittedTopics(h, f.Behaviour.Topic), isLookup)
+	reads := slices.DeleteFunc(otherCommittedTopics(h, f.Behaviour.Topics()), isLookup)
 	_, groups := topicsAndGroups(h)
 	hasNewTopic := slices.ContainsFunc(reads, func(topic string) bool { return !slices.Contains(f.Behaviour.Reads, topic) })
 	hasNewGroup := slices.ContainsFunc(groups, func(group string) bool { return !slices.Contains(f.World.Groups, group) })
 	f.Behaviour.Reads = reads
 	f.World.Groups = groups
-	f.World.Drained = drained(groups, f.Behaviour.Topic, reads, f.Hop.timing.MayWait())
+	f.World.Drained = drained(groups, f.Behaviour.Topics(), reads, f.Hop.timing.MayWait())
 	return f, hasNewTopic || hasNewGroup
-}
-
-// furtherTopics returns the topics beside the input that get records from the test (joins), and those that the program reads
-// although nothing writes to them (unfed). It is an error if the program does not read one of the first kind.
-func furtherTopics(b claims.Behaviour, h *model.History) (joins, unfed []string, _ error) {
-	joins = b.Joins
-	written := make(map[string]bool)
-	for _, x := range model.Applied(model.Requests(h, "Produce")) {
-		for _, p := range x.Request.Parts {
-			written[p.Topic] = true
-			if x.Request.Proc == engine.Feeder && p.Topic != b.Topic {
-				joins = collection.Including(joins, p.Topic)
-			}
-		}
-	}
-	for _, log := range model.Audit(h).Logs { // a write with acks=0 has no response
-		written[log.Topic] = written[log.Topic] || log.Start > 0 // it had records before the run began
-		for range log.Committed() {
-			written[log.Topic] = true
-		}
-	}
-	reads, _ := topicsAndGroups(h)
-	for _, topic := range joins {
-		if !slices.Contains(reads, topic) {
-			return joins, nil, asInputError(fmt.Errorf("topic %s gets records, but the program reads %s", topic, strings.Join(reads, " and ")))
-		}
-	}
-	return joins, slices.DeleteFunc(reads, func(topic string) bool { return written[topic] || OwnTopic(topic) }), nil
 }
 
 // findEndWait returns for how long runs must go on after the last commit, because the program writes some time after it commits.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/policy"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
@@ -55,7 +56,7 @@ func findInput(runs *discoveryRuns, f Found) (_ Found, err error) {
 	if f, err = withSamples(withWindowClosingRecords(f)); err != nil {
 		return f, err
 	}
-	f.World.First = firstData.Without(f.Behaviour.Topic).Without(h.source.Further...) // the topics of the input begin as the hop states
+	f.World.First = firstData.Without(f.Behaviour.Topic).Without(h.source.Others()...) // the topics of the input begin as the hop states
 	f.World.Hop.OrderedRequests, err = orderedRequests(f)
 	return f, err
 }
@@ -89,8 +90,13 @@ func withInputTopic(f Found, idle *model.History) (Found, error) {
 		return f, cmp.Or(run.MissingServer(idle), err)
 	}
 	f.Behaviour.Topic = topic
-	f.World.Topics = []engine.Topic{{Name: topic, Partitions: f.Hop.Partitions, Configs: f.Hop.Config}}
+	f.World.Topics = []engine.Topic{f.Hop.judgedTopic(topic)}
 	return f, nil
+}
+
+// judgedTopic returns a topic with the partitions and the settings that the user has stated.
+func (h Hop) judgedTopic(name string) engine.Topic {
+	return engine.Topic{Name: name, Partitions: h.Partitions, Configs: h.Config}
 }
 
 // withRequests makes HTTP requests the input, if the program has listened for them in a run without input.
@@ -124,6 +130,10 @@ func withSamples(f Found) (Found, error) {
 		entity := message.About("Input", fmt.Sprintf("Entity: %q in Hop.Input", field), "--entity "+field)
 		f.Behaviour.EntityHint = new(message.Wordsf("%s and %s have the same %s, but got different IDs. If they are events of one entity, say so by %s",
 			first, second, field, entity))
+	}
+	for _, topic := range source.Streams {
+		f.Behaviour.Streams = append(f.Behaviour.Streams, props.Stream{Topic: topic})
+		f.World.Topics = append(f.World.Topics, f.Hop.judgedTopic(topic))
 	}
 	for _, topic := range f.Behaviour.Joins {
 		addTopic(&f.World, topic)

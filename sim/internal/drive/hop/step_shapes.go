@@ -3,7 +3,6 @@ package hop
 import (
 	"math/rand/v2"
 
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/policy"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
@@ -30,7 +29,7 @@ func findShapes(runs *discoveryRuns, f Found) (Found, error) {
 	whyNoFlood, canMakeFlood := h.whyNoFlood(*b, flood)
 	b.InputProfile = policy.InputProfile{
 		FloodSize: h.flood, WhyNoFlood: whyNoFlood, WhyNoGaps: engine.WhyNoGaps(runs.last),
-		TimePerRecord:      h.timing.TimePerRecord(engine.TimePerRecord(b.Baseline...), h.Records),
+		TimePerRecord:      h.timing.TimePerRecord(engine.TimePerRecord(b.Baseline...), h.usualRecords()),
 		WhyFixedPartitions: f.World.WhyFixedPartitions(runs.last), Partitions: int(h.Partitions), Replicas: f.World.Processes[0].Replicas,
 		HasFurtherTopics: len(b.Joins) > 0, StatesPartitions: !h.anyPartitions,
 	}
@@ -47,9 +46,9 @@ func findShapes(runs *discoveryRuns, f Found) (Found, error) {
 		h.flood = 0
 	}
 	in := h.inputInAllShapes(b.Topic)
-	in.FloodWarning = flood.warning(h.Records)
-	for e := range model.Appends(runs.last, b.Topic) {
-		in.Keyless = in.Keyless || e.Record.Key == ""
+	in.FloodWarning = flood.warning(h.usualRecords())
+	for e := range b.Inputs(runs.last) {
+		in.Keyless = in.Keyless || e.Record.Key == "" && b.Request == ""
 	}
 	for _, o := range omissions {
 		if o.What == schedule.Flood {
@@ -65,6 +64,6 @@ func (h Hop) inputInAllShapes(topic string) *scenario.HopInput {
 	return &scenario.HopInput{
 		For:    func(s schedule.Schedule) func(*rand.Rand) []engine.Input { return h.shaped(topic, s) },
 		Values: h.valuesIn, RecordsMade: h.recordsMade,
-		Records: h.Records, Generator: h.Generator, Run: h.Run, FromSamples: !h.makesRecords(), CanFlood: h.flood > 0,
+		Records: h.usualRecords(), Generator: h.Generator, Run: h.Run, FromSamples: !h.makesRecords(), CanFlood: h.flood > 0,
 	}
 }

@@ -41,7 +41,7 @@ func checkTestable(b claims.Behaviour) error {
 	if why := whyTableIsUnread(b); why != "" {
 		return notTestable(b, "%s", why)
 	}
-	mayBeJoin := len(b.Holdings) == 0 && len(b.UnfedTopics) > 0 // discoverJoin needs the error NoEffect for its second try
+	mayBeJoin := len(b.Holdings) == 0 && len(b.UnfedTopics)+len(b.Streams) > 0 // discoverJoin needs the error NoEffect for its second try
 	if !b.UsesBaseline() && !mayBeJoin {
 		return nil
 	}
@@ -77,7 +77,7 @@ func checkNotAllDeadLetters(b claims.Behaviour) error {
 	fates := b.Account(b.Baseline[0]).Records
 	someProcessed := slices.ContainsFunc(fates, func(f props.Fate) bool { return !f.DeadLetter && !f.Filtered })
 	// Sums show no single record. Those that are no dead letters may have gone into them.
-	someSummed := len(fates) == 0 && b.HasSink(claims.HasTotals) && deadLetters < claims.CountInput(b.Baseline[0], b.Topic)
+	someSummed := len(fates) == 0 && b.HasSink(claims.HasTotals) && deadLetters < claims.CountInput(b.Baseline[0], b.Topics()...)
 	if deadLetters == 0 || someProcessed || someSummed {
 		return nil
 	}

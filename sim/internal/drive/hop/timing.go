@@ -97,7 +97,7 @@ func (h Hop) canBeProbed(last lastBaseline, b claims.Behaviour, err error) bool 
 
 // probeWorld returns the world of a probe: it has the records of p, and lasts as long as p says. w is the world of a usual run.
 func (h Hop) probeWorld(w scenario.World, topic string, p *probe.Probe) scenario.World {
-	h.Records = len(p.Arrivals)
+	h.Records, h.source = len(p.Arrivals), h.source.OnlyFirst()
 	w = (&simulate.Paces{World: w}).At(input.ProbePace)
 	w.Hop.Probe = p
 	w.Hop.EndWaitAfterFaults = 0

@@ -37,7 +37,7 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 	if h.Pipeline != nil {
 		reads, _ = topicsAndGroupsOf(idle, h.Pipeline[0].Name)
 	}
-	reads = slices.DeleteFunc(reads, func(t string) bool { return slices.Contains(h.source.Further, t) })
+	reads = slices.DeleteFunc(reads, func(t string) bool { return slices.Contains(h.source.Others(), t) })
 	switch others := slices.DeleteFunc(slices.Clone(reads), OwnTopic); {
 	case h.Topic != "":
 		return h.Topic, nil
@@ -51,7 +51,11 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 	case len(others) > 0:
 		reads = others
 	}
-	return chooseOne(message.TopicField, "", "reads", reads)
+	topic, err := chooseOne(message.TopicField, "", "reads", reads)
+	if err != nil && h.Pipeline == nil {
+		err = message.Errorf("%w. To test them all, name the topic of each sample in %s", err, message.InputField)
+	}
+	return topic, err
 }
 
 // searchesTopics reports whether a request asks for all topics, or subscribes by a regular expression.
@@ -98,12 +102,7 @@ func (h Hop) group(history *model.History, topic string) (string, error) {
 		return "", fmt.Errorf("%w: the program is in no consumer group, so it is not known which records it is done with",
 			verdict.ErrNotTested)
 	}
-	var committing []string
-	for _, c := range model.Audit(history).Commits {
-		if c.Topic == topic && c.Offset > 0 && !slices.Contains(committing, c.Group) {
-			committing = append(committing, c.Group)
-		}
-	}
+	committing := groupsCommitting(history, topic)
 	if h.Group == "" && len(committing) > 0 {
 		groups = committing
 	}

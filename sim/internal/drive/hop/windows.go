@@ -70,9 +70,9 @@ func leavesWindowsOpen(b claims.Behaviour) bool {
 		if !b.HasSink(claims.HasIDs) { // it has sums in some run, but none in this one
 			return b.HasSink(claims.IsJudged) && !slices.ContainsFunc(account.Sinks, func(s props.Holding) bool { return s.Role == props.Results && s.Rows > 0 })
 		}
-		written := make(map[int32]bool) // by partition: whether its last record has an effect
+		written := make(map[model.Position]bool) // by partition: whether its last record has an effect
 		for _, f := range account.Records {
-			written[f.Position.Partition] = len(f.Effects) > 0
+			written[model.Position{Topic: f.Position.Topic, Partition: f.Position.Partition}] = len(f.Effects) > 0
 		}
 		return !b.Filters && len(written) > 0 && !slices.Contains(slices.Collect(maps.Values(written)), true)
 	})

@@ -26,8 +26,9 @@ type Crashes struct {
 
 // State is what a crash leaves of one record.
 type State struct {
-	// Program is "" if there is only one.
+	// Program and Topic are "" if there is only one.
 	Program string `json:"program,omitempty"`
+	Topic   string `json:"topic,omitempty"`
 	// Facts are such as "in table orders" and "committed".
 	Facts []string `json:"facts"`
 	// Early says that the record is committed, and still lacks a result. Serious says that its ID shows that.
@@ -76,9 +77,12 @@ func (s State) lines() []string {
 	return s.Facts
 }
 
+// owner names the program and the topic of a state, or is "" if there is only one of each.
+func (s State) owner() string { return strings.TrimSpace(s.Program + " " + s.Topic) }
+
 // String returns such as "billing: in table orders, committed".
 func (s State) String() string {
-	return model.Printable(strings.TrimPrefix(s.Program+": ", ": ") + strings.Join(s.lines(), ", "))
+	return model.Printable(strings.TrimPrefix(s.owner()+": ", ": ") + strings.Join(s.lines(), ", "))
 }
 
 // CrashLines returns indented lines for a verdict, each after a newline. The table may be nil.
@@ -126,7 +130,7 @@ func (t *Table) crashGap() string {
 	}
 	for _, s := range t.Crashes.States {
 		shown := func(met State) bool {
-			return met.Early && met.Crash != "" && met.Program == s.Program &&
+			return met.Early && met.Crash != "" && met.owner() == s.owner() &&
 				!slices.ContainsFunc(met.Facts, func(fact string) bool { return !slices.Contains(s.Facts, fact) })
 		}
 		if s.Serious && !slices.ContainsFunc(t.Crashes.States, shown) {

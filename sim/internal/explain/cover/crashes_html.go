@@ -27,16 +27,16 @@ func (c *Crashes) html() string {
 		return ""
 	}
 	var b fit.Markup
-	var programs []string
+	var owners []string
 	for _, s := range c.States {
-		programs = collection.Including(programs, s.Program)
+		owners = collection.Including(owners, s.owner())
 	}
 	b.Put(`<section class="cover life"><h2>The life of a record</h2><p>%s. A dashed state appears only after a fault.</p>`, strings.Join(c.sentences(), "; "))
-	for _, name := range programs {
+	for _, name := range owners {
 		if name != "" {
 			b.Put("<h3>%s</h3>", name)
 		}
-		picture := drawLife(layOut(slices.DeleteFunc(slices.Clone(c.States), func(s State) bool { return s.Program != name })))
+		picture := drawLife(layOut(slices.DeleteFunc(slices.Clone(c.States), func(s State) bool { return s.owner() != name })))
 		b.WriteString(picture)
 		b.Put(`<p><a download="life.svg" href="data:image/svg+xml,%s">Save the picture</a></p>`, url.PathEscape(picture))
 	}

@@ -58,7 +58,7 @@ func newFold(h *model.History) *fold {
 		add(f.members, e.Group, program(e.Proc))
 		for _, p := range e.Parts {
 			// `live exec` commits offset 0 of all topics for the group, also of those that the program only writes.
-			reads := p.Offset > 0 || p.Offset == 0 && (!judged || p.Topic == hop.Topic)
+			reads := p.Offset > 0 || p.Offset == 0 && (!judged || hop.Judges(p.Topic))
 			if e.Op == "OffsetCommit" || e.Op == "TxnOffsetCommit" || e.Op == "commit" && reads {
 				add(f.groups, p.Topic, e.Group)
 			}

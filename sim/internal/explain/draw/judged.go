@@ -24,7 +24,7 @@ func showAccount(all []*Strip, d props.Delivery, a props.Account) (lost int) {
 		for _, c := range s.Cells {
 			at := model.Position{Topic: s.Topic, Partition: s.Partition, Offset: c.Offset}
 			c.forgive()
-			if f, judged := fates[at]; judged && (s.Group == d.Group || s.Group == "") {
+			if f, judged := fates[at]; judged && (s.Group == d.GroupOf(s.Topic) || s.Group == "") {
 				c.show(f)
 			} else if extra[at.String()] {
 				c.from(c.Runs[0].At, Duplicate)

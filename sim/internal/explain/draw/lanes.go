@@ -29,7 +29,7 @@ func farSide(h *model.History) func(*model.Event) string {
 	}
 	target := d.TargetOf(h)
 	return func(e *model.Event) string {
-		if (e.Op == "Produce" || e.Op == "log") && len(e.Parts) > 0 && e.Parts[0].Topic != "" && e.Parts[0].Topic != d.Topic {
+		if (e.Op == "Produce" || e.Op == "log") && len(e.Parts) > 0 && e.Parts[0].Topic != "" && !d.Judges(e.Parts[0].Topic) {
 			return "topic " + e.Parts[0].Topic
 		}
 		if e.Op == model.HTTP {

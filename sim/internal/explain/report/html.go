@@ -60,6 +60,7 @@ func (r Result) WriteHTML(w io.Writer) error {
 	}
 	p.WriteString(r.Table.HTML())
 	p.items("Branches that never ran, in code that ran", r.NeverRan.Lines())
+	p.items("Topics", r.Topics)
 	p.items("Sinks", r.Sinks)
 	p.items("Errors in runs without faults", r.Errors)
 	p.Put("<details><summary>The whole result as text</summary><pre class=\"log\">%s</pre></details>\n", r.Log())

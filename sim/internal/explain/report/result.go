@@ -35,6 +35,8 @@ type Result struct {
 	// Verdict has the last lines of the screen. Unclaimed are the answers for other guarantees.
 	Verdict   string
 	Unclaimed []string
+	// Topics has a line for each, if several are judged.
+	Topics []string
 	// UnclaimedSummary is one line that replaces these on the screen.
 	UnclaimedSummary string
 
@@ -171,6 +173,7 @@ func (r Result) parts(columns int) []part {
 			parts = append(parts, open...)
 		}
 	}
+	parts = append(parts, cuttableList(prefixed("  ", r.Topics), "topic", columns, worthUnclaimed))
 	unclaimed := cuttableList(r.Unclaimed, "guarantee", columns, worthUnclaimed)
 	if r.UnclaimedSummary != "" {
 		unclaimed.forms = []string{wrapped(r.UnclaimedSummary, columns)}

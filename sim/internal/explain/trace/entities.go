@@ -13,9 +13,9 @@ import (
 // inputTopics returns the topics whose records have stories of their own.
 func (r *Run) inputTopics() []string {
 	if r.Hop.Entities {
-		return append([]string{r.Hop.Topic}, r.Hop.Joins...)
+		return append(r.Hop.Topics(), r.Hop.Joins...)
 	}
-	return []string{r.Hop.Topic}
+	return r.Hop.Topics()
 }
 
 // joinEvents gives each record the events of its entity.
@@ -23,7 +23,6 @@ func (r *Run) joinEvents() {
 	if !r.Hop.Entities {
 		return
 	}
-	slices.SortStableFunc(r.Records, func(a, b *Record) int { return int(a.appended - b.appended) })
 	entities := make(map[string][]*Record)
 	for _, one := range r.Records {
 		entities[one.ID] = append(entities[one.ID], one)

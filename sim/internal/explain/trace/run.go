@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -68,6 +69,7 @@ func Of(h *model.History, hop props.Delivery) *Run {
 	for _, topic := range r.inputTopics() {
 		r.readInput(topic)
 	}
+	slices.SortStableFunc(r.Records, func(a, b *Record) int { return cmp.Compare(a.appended, b.appended) })
 	r.joinEvents()
 	r.readLinks()
 	r.readGroup()
@@ -203,7 +205,7 @@ func (r *Run) stepsOf(e *model.Event) Steps {
 			return perPartition(e, Write)
 		case strings.HasSuffix(e.Op, "OffsetCommit"):
 			return perPartition(e, Commit).Where(func(s *Step) bool {
-				return r.Hop.Pipeline != nil || e.Group == r.group || s.Part.Topic != r.Hop.Topic
+				return r.Hop.Pipeline != nil || e.Group == cmp.Or(r.Hop.GroupOf(s.Part.Topic), r.group) || !r.Hop.Judges(s.Part.Topic)
 			})
 		case e.Op == "EndTxn":
 			return one(Seal)
@@ -215,7 +217,7 @@ func (r *Run) stepsOf(e *model.Event) Steps {
 }
 
 func (r *Run) reads(topic string) bool {
-	return r.Hop.Pipeline != nil || topic == r.Hop.Topic || slices.Contains(r.Hop.Reads, topic)
+	return r.Hop.Pipeline != nil || r.Hop.Judges(topic) || slices.Contains(r.Hop.Reads, topic)
 }
 
 func perPartition(e *model.Event, role Role) (all Steps) {

@@ -50,8 +50,9 @@ func beginning(statement string) string {
 // literal quotes the special characters of [path.Match], except for the star.
 var literal = strings.NewReplacer(`\`, `\\`, `?`, `\?`, `[`, `\[`)
 
-// Fits reports whether a name is of a kind. In a kind, * stands for any text without a slash.
+// Fits reports whether a name is of a kind. In a kind, * stands for any text without a slash. For its topic, see [Situation.IsFor].
 func Fits(kind, name string) bool {
+	kind, _ = CutTopic(kind)
 	if !strings.Contains(kind, "*") {
 		return kind == name
 	}

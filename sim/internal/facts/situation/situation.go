@@ -54,6 +54,8 @@ type Situation struct {
 	// ID is that of its newest record, or "". Turn counts the earlier requests of its kind for that record.
 	ID   string
 	Turn int
+	// Topics are those from which its process has fetched its records. A call without IDs, such as COMMIT, has those of the last event with some.
+	Topics []string
 
 	starts, restarted, tookOver bool
 	progress                    [4]bool // by the labels in OfProgress
@@ -83,6 +85,7 @@ func (s Situation) Has(label string) bool {
 // Process follows one incarnation.
 type Process struct {
 	records  progress
+	topics   []string     // see followTopics
 	works    bool         // see Start
 	tookOver bool         // see Takeover
 	assigned []model.Part // in a KIP-848 group
@@ -137,6 +140,7 @@ func (p *Process) Sends(e *model.Event, kinds []string) (all []Situation) {
 	r, common := &request{names: Names(e), ids: e.RecordIDs()}, Situation{Phase: p.phase, Since: p.since}
 	p.unsent[number{e.Op, e.Nth}] = r
 	p.works = p.works || len(r.ids) > 0 || e.Op == "OffsetCommit"
+	common.Topics = p.topicsOf(e, r.ids)
 	common.starts = !p.works
 	common.restarted = e.Life > 1
 	common.tookOver = p.tookOver
@@ -186,6 +190,7 @@ func (p *Process) subjectOf(e *model.Event, kind string, ids []string) subject {
 // See takes each event of the process, as the history has it.
 func (p *Process) See(e *model.Event) {
 	p.records.see(e)
+	p.followTopics(e)
 	if e.Kind == model.Request || e.Kind == model.Call {
 		if n := (number{e.Op, e.Nth}); p.unsent[n] != nil {
 			p.open[e.Seq] = p.unsent[n]

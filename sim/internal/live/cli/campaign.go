@@ -30,7 +30,7 @@ var defaultOutage time.Duration
 func campaignFlags(fl *pflag.FlagSet, o *runner.Options) {
 	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
 	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(scenario.Risks(), ", ")+
-		". gaps is input with offset gaps. untested:ROW accepts the untested cells in a row of the table")
+		". gaps is input with offset gaps. untested:ROW accepts the untested cells in a row of the table, and topic:NAME a topic without input")
 	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m, and 65m if the program still tries then), "+
 		"and the program (default: 10m). A lower value also shortens delays and pauses")
 	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")
@@ -48,7 +48,7 @@ func checkCampaign(fl *pflag.FlagSet, o runner.Options) error {
 		return exit.Wrong("--outage %v: want 1s to 24h", o.Outage)
 	}
 	for _, name := range o.Without {
-		if all := scenario.Risks(); !slices.Contains(all, name) && !strings.HasPrefix(name, cover.UntestedRisk) && !strings.HasPrefix(name, cover.GapRisk) {
+		if all := scenario.Risks(); !scenario.IsRisk(name) {
 			return exit.Wrong("--without: no risk is %q%s; there are %s", name, spelling.DidYouMean(name, all), strings.Join(all, ", "))
 		}
 	}
@@ -101,6 +101,8 @@ type reportLine struct {
 
 	Saved   []campaign.SavedResult `json:"saved,omitempty"`
 	Answers []claims.Answer        `json:"answers,omitempty"`
+	// Topics has one for each topic that is judged, if there are several.
+	Topics []claims.TopicAnswer `json:"topics,omitempty"`
 	// Questions leave a claim unknown. Advice follows a failure that may rest on a guess.
 	Questions []questionLine `json:"questions,omitempty"`
 	Advice    string         `json:"advice,omitempty"`
@@ -124,7 +126,7 @@ func reportOf(kind string, out *runner.Outcome, as paste, path string) reportLin
 	end := out.Conclusion
 	l := reportLine{
 		Kind: kind, Version: release.Number(),
-		Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Remarks: end.Remarks, Answers: end.Answers, Bounds: out.Bounds,
+		Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Remarks: end.Remarks, Answers: end.Answers, Topics: end.Topics, Bounds: out.Bounds,
 		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved, Errors: end.Errors, Interrupted: out.Interrupted,
 	}
 	if out.Failure == nil && out.Table.IsShortened() {

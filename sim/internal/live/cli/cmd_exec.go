@@ -106,7 +106,7 @@ func (p *program) execCommand() *cobra.Command {
 			t.FixedPartitions = c.Flags().Changed("partitions")
 			t.Given = c.Flags().Changed
 			if !t.Given("records") {
-				t.Hop.Records = input.DefaultRecords(t.Hop.Input, t.Hop.Topic, false)
+				t.Hop.Records = input.DefaultRecords(t.Hop.Input, input.Options{Topic: t.Hop.Topic})
 			}
 			defer allowGarbage(100, 24<<20)() // each worker holds the history of up to 20 rounds
 			var opened servers.Campaign
@@ -156,9 +156,9 @@ func (p *program) execCommand() *cobra.Command {
 	producerFlags(fl, &t)
 	healthFlag(fl, &t.Hop.Health)
 	services.declare(fl)
-	fl.StringVar(&t.Hop.Topic, "from", "", "topic to fill, if the program reads several")
+	fl.StringVar(&t.Hop.Topic, "from", "", "topic for --record, or for samples that name none, if the program reads several")
 	fl.StringVar(&t.Hop.Group, "group", "", "consumer group to judge, if the program has several")
-	fl.IntVar(&t.Hop.Records, "records", 40, "records in each run, more for a long file of samples, or if the program commits by a timer")
+	fl.IntVar(&t.Hop.Records, "records", 40, "records for each topic in a run, more for a long file of samples, or if the program commits by a timer")
 	fl.Int32Var(&t.Hop.Partitions, "partitions", 2, "partitions of each topic")
 	fl.IntVar(&t.Hop.Replicas, "replicas", 1, "processes that run the program, in one group")
 	fl.StringVar(&brokers, "brokers", "", "test on this Kafka cluster, host:port, instead of a broker of its own. The names of "+
@@ -328,7 +328,7 @@ func (p *program) introduce(t *exec.Program) {
 	if !p.json {
 		p.console.print(p.out, strings.TrimSpace(flowLines(t)))
 	}
-	p.console.note(fmt.Sprintf("without faults: %d %s%s%s", t.Hop.Records, unit, seen, props.HoldingLines(t.DiscoveredHop().Holdings)))
+	p.console.note(fmt.Sprintf("without faults: %d %s%s%s", t.Hop.Records*len(t.DiscoveredHop().Topics()), unit, seen, props.HoldingLines(t.DiscoveredHop().Holdings)))
 }
 
 // execSchedule loads the file of --schedule, if there is one.

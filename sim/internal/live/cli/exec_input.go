@@ -25,7 +25,7 @@ type inputFlags struct {
 func (f *inputFlags) add(fl *pflag.FlagSet) {
 	fl.StringVar(&f.record, "record", input.DefaultValue, "value of each record, with {id}, {uuid} or {int} in the place of its ID")
 	fl.StringArrayVar(&f.files, "input", nil, "`[TOPIC=]FILE` with sample records, instead of --record: JSON lines, an array, or the "+
-		"output of kcat -J. A .bin file is one value of any format. Repeat it for each topic of a join")
+		"output of kcat -J. A .bin file is one value of any format. Repeat it for each topic")
 	fl.StringArrayVar(&f.lookups, "lookup", nil, "`TOPIC=FILE` with records that the program looks up. They come first, as they are")
 	fl.StringArrayVar(&f.ids, "id", nil, "`[TOPIC=]FIELD` of the samples that gets the ID: order.id, key or header:NAME, several "+
 		"with commas (default id)")

@@ -60,9 +60,9 @@ func execTitle(t *exec.Program) string {
 		return "live exec"
 	}
 	if d := t.DiscoveredHop().Delivery; d.Rest > 0 {
-		return "live exec: " + cmp.Or(d.Request, d.Topic)
+		return "live exec: " + cmp.Or(d.Request, strings.Join(d.Topics(), ", "))
 	}
-	return fmt.Sprintf("live exec: %s (group %s)", t.DiscoveredHop().Topic, model.Printable(t.DiscoveredHop().Group))
+	return fmt.Sprintf("live exec: %s (group %s)", strings.Join(t.DiscoveredHop().Topics(), ", "), t.DiscoveredHop().GroupNames())
 }
 
 // sinkList names some sinks after the word "writes".

@@ -60,12 +60,12 @@ func readRequest(fl *pflag.FlagSet, t *exec.Program) error {
 
 // takes says what the input of a program is, after its name.
 func takes(t *exec.Program) string {
-	switch d := t.DiscoveredHop().Delivery; {
+	switch d := t.DiscoveredHop(); {
 	case d.Request != "":
 		return "takes " + d.Request
 	case d.Rest > 0:
-		return "reads " + d.Topic
+		return "reads " + strings.Join(d.Topics(), ", ")
 	default:
-		return "reads " + d.Topic + " as group " + model.Printable(d.Group)
+		return "reads " + strings.Join(d.Topics(), ", ") + " as group " + d.GroupNames()
 	}
 }

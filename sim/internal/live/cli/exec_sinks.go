@@ -98,6 +98,10 @@ func flagsFor(all []props.Correction) string {
 		switch s := c.Sink; {
 		case c.Filters:
 			words = append(words, "--filters")
+		case c.Input != "":
+			words = append(words, "--input", c.Input+"="+c.Input+".jsonl")
+		case c.Without != "":
+			words = append(words, "--without", c.Without)
 		case c.Rule != "":
 			words = append(words, "--rule", c.Rule+".sql")
 		case c.Claims != nil:

@@ -295,7 +295,7 @@ func (c *faultCampaign) addBounds(out *runner.Outcome) {
 		out.Bounds.Omit(cover.Omission{What: "most restarts of a crash loop", Why: "it stored nothing new", Kind: cover.Simplified})
 	}
 	out.Remark(state.confirmedFindings.ShortcutRemarks()...)
-	if notes := c.discovered.inputNotes(); out.Conclusion.Status == verdict.Held {
+	if notes := inExec(c.discovered.hop.InputNotes()); out.Conclusion.Status == verdict.Held {
 		out.Bounds.NotCovered = append(out.Bounds.NotCovered, notes...)
 	} else {
 		out.Warn(notes...)

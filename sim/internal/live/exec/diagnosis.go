@@ -50,7 +50,7 @@ func (d StartupDiagnosis) Explain(err error) string {
 		text = fmt.Sprintf("the program reads %s, but writes no ID of its records to any server of the test. Each "+
 			"record is such as %s%s", silent.Topic, d.discovery.discovered.hop.World.Hop.Source.Example(),
 			noWritesAdvice(d.env.config, d.discovery.longestProbe))
-		text = strings.Join(append([]string{text}, d.discovery.discovered.inputNotes()...), "\n")
+		text = strings.Join(append([]string{text}, inExec(d.discovery.discovered.hop.NoEffectNotes())...), "\n")
 	}
 	if d.HasUnservedRequest() {
 		text = fmt.Sprintf("%v: %s%s", verdict.ErrNotTested, run.diagnostics.unservedRequests.Excuse(), text)

@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/live/run/round"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/servers/rows"
+	"github.com/hopcheck/hopcheck/sim/internal/util/message"
 )
 
 // discoveredProgram is what is known of the program. Each run gets a copy.
@@ -78,16 +79,16 @@ func (d *discoveredProgram) digest(reference *props.Reference) string {
 	delivery := d.hop.Delivery
 	delivery.Reference = reference
 	text, _ := json.Marshal(delivery.Note(d.firstBaselineHistory)) // a history has it
-	for i := range d.RecordsPerRun {
+	for i := range d.RecordsPerRun * d.hop.World.Hop.Source.Turns() {
 		r := d.hop.World.Hop.Source.Record(rows.ID(i), i)
 		text = fmt.Appendf(text, "%q %q", r.Key, r.Value)
 	}
 	return fmt.Sprintf("%x", sha256.Sum256(text))
 }
 
-// inputNotes say which topics got no input, or input that was not stated.
-func (d *discoveredProgram) inputNotes() (all []string) {
-	for _, note := range d.hop.InputNotes() {
+// inExec words notes for `live exec`.
+func inExec(notes []message.Words) (all []string) {
+	for _, note := range notes {
 		all = append(all, note.InExec)
 	}
 	return all

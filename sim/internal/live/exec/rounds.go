@@ -35,7 +35,7 @@ func canHaveRounds(config *Config, known *discoveredProgram, firstRun writeStats
 	oneProcess := len(known.hop.World.Procs()) == max(len(config.Members), 1)
 	worksLater := known.profile().Timing.AfterLastCommit() > 0
 	endsAtCommit := !worksLater && (d.Rest == 0 || config.isPipeline() && !firstRun.ReadsReplicationStream)
-	oneSource := len(source.Further)+len(source.Lookups) == 0 && source.Later == nil
+	oneSource := len(source.Others()) == 0 && source.Later == nil
 	plainInput := oneSource && known.RecordsPerRun == config.Hop.Records
 	suitableProgram := separateResults && oneProcess && endsAtCommit
 	return suitableProgram && plainInput && !hasLargeRequests(known.firstBaselineHistory)

@@ -260,7 +260,7 @@ func (r *localRun) prepareWorld(ctx context.Context, audit *sinkReader) (records
 	run, setup, w := r.run, r.setup, r.request.world
 	w.First = setup.discovered.InitialData.Without(setup.config.inputTopic(w))
 	if setup.hasInput() {
-		w.First = w.First.Without(w.Hop.Source.Further...)
+		w.First = w.First.Without(w.Hop.Source.Others()...)
 		hasRounds := r.request.rounds.canHaveMoreRounds(setup.config)
 		earlierOutput := audit.sinkCommand.readBeforeRun(ctx)
 		records = newRunInput(setup, r.progress.activity, hasRounds)

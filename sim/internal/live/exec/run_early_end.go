@@ -129,7 +129,7 @@ func ExplainUncommittedRecords(hop hop.Found, h *model.History) (lines []string)
 	stop, stopped := stoppedConsumerAtEnd(h, hop.Group)
 	audit, unread := model.Audit(h), 0
 	for _, f := range hop.Delivery.Account(h).Records {
-		if len(f.Effects) == 0 && f.Position.Offset >= audit.Committed(hop.Group, hop.Topic, f.Position.Partition).Offset {
+		if len(f.Effects) == 0 && f.Position.Offset >= audit.Committed(hop.GroupOf(f.Position.Topic), f.Position.Topic, f.Position.Partition).Offset {
 			unread++
 		}
 	}

@@ -34,11 +34,14 @@ type runInput struct {
 
 func newRunInput(setup *runSetup, a *programActivity, hasRounds bool) *runInput {
 	s, source := setup.spec.Schedule, setup.world.Hop.Source
+	if setup.world.Hop.Probe != nil {
+		source = source.OnlyFirst()
+	}
 	partitions := int(setup.config.Hop.Partitions)
 	flood := input.FloodSize(partitions) + 1 // so one batch has an odd size
 	plan := input.Plan{
-		Topic: source.Topic, SharesKeys: len(source.Further) > 0, With: setup.discovered.profile().EdgeCaseRecordKinds(s),
-		Records: policy.TimingOf(s).Records(s.Input, setup.discovered.RecordsPerRun, flood, partitions),
+		Topic: source.Topic, Turns: source.Turns(), SharesKeys: len(source.Further) > 0, With: setup.discovered.profile().EdgeCaseRecordKinds(s),
+		Records: policy.TimingOf(s).RecordsInTurns(s.Input, setup.discovered.RecordsPerRun, flood, partitions, source.Turns()),
 	}
 	if probe := setup.world.Hop.Probe; probe != nil {
 		plan.Records, plan.With = len(probe.Arrivals), nil
@@ -50,7 +53,7 @@ func newRunInput(setup *runSetup, a *programActivity, hasRounds bool) *runInput 
 // still have those of earlier runs. Their last digits stay, for programs that look at them.
 func (in *runInput) chooseRecordIDs(command *programs.Command, reserveIDs func(n int) int, earlierOutput []byte) {
 	command.SmallIDs = in.source.Small() || strings.Contains(in.setup.config.Hop.Request, "{int}")
-	n := in.plan.Records + input.ExtraIDs(in.plan.With)
+	n := in.plan.Records + in.plan.ExtraIDs()
 	if in.hasRounds {
 		n = maxRoundsPerRun * roundUpToRecordIDBlock(n)
 	}
@@ -101,7 +104,7 @@ func inputDuration(s schedule.Schedule, pace input.Pace) time.Duration {
 func (in *runInput) orderedInputDuration() time.Duration {
 	span := slowInputDuration
 	if in.setup.spec.SlowerInput {
-		span = max(4*slowInputDuration, 2*in.setup.discovered.TimeBetweenWrites*time.Duration(in.setup.discovered.RecordsPerRun))
+		span = max(4*slowInputDuration, 2*in.setup.discovered.TimeBetweenWrites*time.Duration(in.setup.discovered.RecordsPerRun*in.source.Turns()))
 	}
 	return min(span, in.setup.startOptions.progressTimeout()/2)
 }
@@ -111,7 +114,7 @@ func (in *runInput) planOfRound(number int, s schedule.Schedule) input.Plan {
 	plan := in.plan
 	plan.Reader = in.recordIDReader
 	plan.Reader.First += number * roundUpToRecordIDBlock(plan.Records)
-	plan.Reader.Count = plan.Records + input.ExtraIDs(plan.With)
+	plan.Reader.Count = plan.Records + plan.ExtraIDs()
 	plan.Record = func(i int) engine.Input { return in.source.Record(rows.ID(plan.Reader.First+i), i) }
 	if slices.Contains(append(schedule.Shapes(), schedule.Mixed, schedule.Gaps, schedule.Lull, schedule.Trickle), s.Input) {
 		plan.Shape = s.Input // with other input, the producer chooses the partitions

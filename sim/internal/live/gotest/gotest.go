@@ -142,7 +142,7 @@ func atEach(faults []schedule.Fault, replicas int) (all []schedule.Fault) {
 func (g *Program) options(about description, s schedule.Schedule) supervise.Options {
 	id, w, command := worlds.NewID(time.Now()), about.world(), g.binary.command
 	command.Replicas, command.Partitions, command.State = about.Replicas, about.Topics[0].Partitions, filepath.Join(g.binary.dir, id)
-	w.First = g.first.Without(about.Delivery.Topic).Without(about.Delivery.Joins...)
+	w.First = g.first.Without(about.Delivery.Topics()...).Without(about.Delivery.Joins...)
 	if about.Staging.HasRelay {
 		command.Replicas, command.Relay = about.Replicas+1, g.binary.relayLine()
 	}

@@ -56,7 +56,7 @@ func (g *Program) setUp(ctx context.Context, about description) error {
 	// As in a simulation, the program may create its other topics itself.
 	about.Topics = slices.DeleteFunc(slices.Clone(about.Topics), func(t engine.Topic) bool {
 		stated := slices.ContainsFunc(about.Delivery.Sinks, func(s props.Sink) bool { return s.Name == "topic "+t.Name })
-		return !stated && t.Name != about.Delivery.Topic
+		return !stated && !about.Delivery.Judges(t.Name)
 	})
 	o, seen, began := g.options(about, schedule.Schedule{World: about.Name, Seed: 1}), new(reading), time.Now()
 	o.Progress = seen

@@ -21,7 +21,7 @@ func TestBinary(t *testing.T) {
 		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		switch s, err := Load([]Samples{{File: path}}, "o", false, 0); {
+		switch s, err := Load([]Samples{{File: path}}, Options{Topic: "o"}); {
 		case err != nil || c.fails != "":
 			if err == nil || c.fails == "" || !strings.Contains(err.Error(), c.fails) {
 				t.Errorf("%s: %v, want %q", c.name, err, c.fails)

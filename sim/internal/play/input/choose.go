@@ -34,36 +34,55 @@ func shortlist(all []template, records int) []template {
 	return short
 }
 
-// DefaultRecords returns how many records a run has by default. The arguments are those of [Load], which reports their errors.
-func DefaultRecords(all []Samples, topic string, own bool) int {
-	s, err := Load(all, topic, own, 0)
+// DefaultRecords returns how many records a run has in each topic by default. The arguments are those of [Load], which reports their errors.
+func DefaultRecords(all []Samples, o Options) int {
+	s, err := Load(all, o)
 	if err != nil {
 		return firstSamples
 	}
-	return min(max(len(s.judged), firstSamples), firstSamples+chosenSamples)
+	return min(max(s.mostSamples(), firstSamples), firstSamples+chosenSamples)
+}
+
+func (s *Source) mostSamples() (most int) {
+	for _, st := range s.streams {
+		most = max(most, len(st.judged))
+	}
+	return most
 }
 
 // choose moves the most different samples of a long file to the end of a run, if that has at least the default number of records.
-func (s *Source) choose(records int) {
-	if records < firstSamples+chosenSamples || len(s.judged) <= records {
+func (s *Source) choose(st *stream, records int) {
+	if records < firstSamples+chosenSamples || len(st.judged) <= records {
 		return
 	}
+	var samples []tap.Raw
+	for _, t := range st.judged {
+		samples = append(samples, s.keep(t.fill(rows.ID(0), 0)))
+	}
 	first := records - chosenSamples
-	chosen := variety.Order(s.Samples(), first, chosenSamples)
+	chosen := variety.Order(samples, first, chosenSamples)
 	slices.Sort(chosen)
 	for i, from := range chosen {
 		to := first + i
-		s.judged[to], s.judged[from] = s.judged[from], s.judged[to]
-		for _, r := range s.related {
+		st.judged[to], st.judged[from] = st.judged[from], st.judged[to]
+		for _, r := range st.related {
 			r.partners[to], r.partners[from] = r.partners[from], r.partners[to]
 		}
 	}
 }
 
-// Samples returns a record for each sample, in the order of their use. All have the same ID, and none is encoded.
+// Samples returns [Source.Sample] for the records of a run, until each sample was used.
 func (s *Source) Samples() (all []tap.Raw) {
-	for _, t := range s.judged {
-		all = append(all, s.keep(t.fill(rows.ID(0), 0)))
+	for n := range s.mostSamples() * len(s.streams) {
+		all = append(all, s.Sample(n))
 	}
 	return all
+}
+
+// Sample returns what the record with this number looks like, with its topic. All have the same ID, and none is encoded.
+func (s *Source) Sample(n int) tap.Raw {
+	st, n := s.turn(n)
+	r := s.keep(st.sample(n).fill(rows.ID(0), 0))
+	r.Topic = st.topic
+	return r
 }

@@ -27,7 +27,7 @@ func TestRareSampleIsSent(t *testing.T) {
 		if err := os.WriteFile(file, text, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		source, err := input.Load([]input.Samples{{File: file}}, "orders", false, c.records)
+		source, err := input.Load([]input.Samples{{File: file}}, input.Options{Topic: "orders", Records: c.records})
 		if err != nil {
 			t.Fatal(err)
 		}

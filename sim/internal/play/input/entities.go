@@ -19,7 +19,7 @@ import (
 const mostEvents = 20
 
 // loadEntities makes the judged records from the samples that name a field of an entity. It returns the other samples.
-func (s *Source) loadEntities(all []Samples) (others []Samples, err error) {
+func (s *Source) loadEntities(st *stream, all []Samples) (others []Samples, err error) {
 	var entities [][]template
 	place := make(map[string]int) // by the ID that the samples have
 	for _, from := range all {
@@ -39,11 +39,11 @@ func (s *Source) loadEntities(all []Samples) (others []Samples, err error) {
 		}
 	}
 	for _, events := range entities {
-		if err := s.addEntity(events); err != nil {
+		if err := s.addEntity(st, events); err != nil {
 			return nil, err
 		}
 	}
-	if !s.HasEntities() {
+	if !slices.ContainsFunc(st.judged, template.hasLater) {
 		first := entities[0][0]
 		return nil, fmt.Errorf("%s: no two samples have the same %s, so no entity has several events. Give the events of one "+
 			"entity the same value there, or name that field as the ID", first.where, first.entity)
@@ -98,16 +98,16 @@ func (t template) valueAt(place string) string {
 }
 
 // addEntity gives the samples of one entity the same ID and key.
-func (s *Source) addEntity(events []template) (err error) {
+func (s *Source) addEntity(st *stream, events []template) (err error) {
 	if len(events) > mostEvents {
 		return fmt.Errorf("%s: an entity has at most %d events. Leave some out, or name a field that fewer samples share", events[mostEvents].where, mostEvents)
 	}
-	if first := events[0]; first.topic != s.Topic && first.topic != "" {
-		return fmt.Errorf("%s: the first event of %s is in topic %s. Each entity must begin in the first topic, %s", first.where, first.was, first.topic, s.Topic)
+	if first := events[0]; first.topic != st.topic && first.topic != "" {
+		return fmt.Errorf("%s: the first event of %s is in topic %s. Each entity must begin in the first topic, %s", first.where, first.was, first.topic, st.topic)
 	}
 	turns := make(map[string]int) // by the values that must be unique
 	for i, t := range events {
-		if t.topic == "" && events[0].topic != "" || t.topic != "" && s.Topic == "" {
+		if t.topic == "" && events[0].topic != "" || t.topic != "" && st.topic == "" {
 			return errSeveralTopics
 		}
 		var unique [][2]string
@@ -123,7 +123,7 @@ func (s *Source) addEntity(events []template) (err error) {
 		for _, one := range unique {
 			t.putUnique(one[0], one[1], turns[one[1]])
 		}
-		if events[i] = t; t.topic != s.Topic && t.topic != "" && !slices.Contains(s.Further, t.topic) {
+		if events[i] = t; t.topic != st.topic && t.topic != "" && !slices.Contains(s.Further, t.topic) {
 			s.Further = append(s.Further, t.topic)
 		}
 	}
@@ -131,7 +131,7 @@ func (s *Source) addEntity(events []template) (err error) {
 	if first.later = events[1:]; !first.keyed || first.key == nil { // without a key, the events would have no order
 		first.keyed, first.key = true, []byte(first.form)
 	}
-	s.judged = append(s.judged, first)
+	st.judged = append(st.judged, first)
 	return nil
 }
 
@@ -157,15 +157,15 @@ func (t *template) putUnique(place, was string, turn int) {
 }
 
 // HasEntities reports whether some records with the same ID are the events of one entity.
-func (s *Source) HasEntities() bool {
-	return slices.ContainsFunc(s.judged, func(t template) bool { return len(t.later) > 0 })
-}
+func (s *Source) HasEntities() bool { return s.hasJudged(template.hasLater) }
+
+func (t template) hasLater() bool { return len(t.later) > 0 }
 
 // event returns the one that follows so many others of its entity, each by [Lag]. It has the key of the first.
-func (s *Source) event(t template, after int, key []byte, id string, n int) engine.Related {
+func (s *Source) event(t template, after int, first engine.Input, id string, n int) engine.Related {
 	t.key, t.keyBytes = nil, 0
 	r := s.keep(t.fill(id, n))
-	return engine.Related{After: time.Duration(after) * Lag, Topic: cmp.Or(t.topic, s.Topic), Key: key, Value: r.Value, Headers: r.Headers}
+	return engine.Related{After: time.Duration(after) * Lag, Topic: cmp.Or(t.topic, first.Topic), Key: first.Key, Value: r.Value, Headers: r.Headers}
 }
 
 // Together returns an input whose events in one topic come at the same time, as in a backlog. An event in another topic
@@ -181,13 +181,15 @@ func Together(in engine.Input) engine.Input {
 // SharedID returns two samples that have the same ID and other values, and its field. They may be events of one entity.
 // All are "" if there are none, or if the samples are entities already.
 func (s *Source) SharedID() (first, second, field string) {
-	seen := make(map[string]template)
-	for _, t := range s.judged {
-		before, known := seen[t.was]
-		if known && t.was != "" && !slices.Equal(before.value, t.value) {
-			return before.where, t.where, t.idAt
+	for _, st := range s.streams {
+		seen := make(map[string]template)
+		for _, t := range st.judged {
+			before, known := seen[t.was]
+			if known && t.was != "" && !slices.Equal(before.value, t.value) {
+				return before.where, t.where, t.idAt
+			}
+			seen[t.was] = t
 		}
-		seen[t.was] = t
 	}
 	return "", "", ""
 }

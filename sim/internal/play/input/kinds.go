@@ -28,10 +28,10 @@ const (
 	largeBytes = 512 << 10
 )
 
-// ExtraIDs returns how many IDs some kinds need beyond those of Plan.Records.
-func ExtraIDs(with []string) int {
-	if slices.Contains(with, model.InputAborted) {
-		return 3
+// ExtraIDs returns how many IDs the kinds of the plan need beyond those of Plan.Records.
+func (p Plan) ExtraIDs() int {
+	if p.has(model.InputAborted) {
+		return 3 * p.turns()
 	}
 	return 0
 }
@@ -40,29 +40,57 @@ func ExtraIDs(with []string) int {
 func (p Plan) Check() (err error) {
 	defer func() {
 		if why := recover(); why != nil {
-			err = fmt.Errorf("%d records are needed, and one could not be made: %v", p.Records+ExtraIDs(p.With), why)
+			err = fmt.Errorf("%d records are needed, and one could not be made: %v", p.Records+p.ExtraIDs(), why)
 		}
 	}()
-	all := p.records()
-	if p.has(model.InputLarge) && !slices.ContainsFunc(all[:p.Records], canPad) {
+	all := p.records()[:p.Records]
+	for _, first := range all[:p.turns()] {
+		if err := p.checkTopic(inTopic(all, first.Topic)); err != nil && p.Turns > 1 {
+			return fmt.Errorf("topic %s: %w", first.Topic, err)
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p Plan) checkTopic(all []engine.Input) error {
+	if p.has(model.InputLarge) && !slices.ContainsFunc(all, canPad) {
 		return fmt.Errorf("%q needs values that are JSON objects. In another format, make some records large yourself", model.InputLarge)
 	}
-	if p.has(model.InputUnstorable) && p.Records > 1 && p.recordsToSpoil(all[0]) > p.Records {
+	if p.has(model.InputUnstorable) && len(all) > 1 && p.recordsToSpoil(all[0]) > len(all) {
 		return fmt.Errorf("%q needs %d records to try each field, and a run has %d: raise that number",
-			model.InputUnstorable, p.recordsToSpoil(all[0]), p.Records)
+			model.InputUnstorable, p.recordsToSpoil(all[0]), len(all))
 	}
-	if p.has(model.InputUnstorable) && !p.spoil(all[:p.Records]) {
+	if p.has(model.InputUnstorable) && !p.spoil(all) {
 		return fmt.Errorf("%q needs at least two records whose values are JSON objects, with a text or a number beside the ID", model.InputUnstorable)
 	}
 	return nil
 }
 
+// inTopic returns a copy of the records of one topic.
+func inTopic(all []engine.Input, topic string) []engine.Input {
+	return slices.DeleteFunc(slices.Clone(all), func(in engine.Input) bool { return in.Topic != topic })
+}
+
 func (p Plan) has(kind string) bool { return slices.Contains(p.With, kind) }
 
-// mix adds the kinds of the plan to the usual records. A new record comes together with the one after it, so that
-// there is a rest of the batch to lose.
-func (p Plan) mix(usual, aborted []engine.Input) (all []engine.Input) {
-	n := len(usual)
+// mixEach adds the kinds of the plan to the usual records of each topic.
+func (p Plan) mixEach(usual, aborted []engine.Input) (all []engine.Input) {
+	mixed := make(map[string][][]engine.Input) // what is left of each topic
+	for _, in := range usual {
+		if mixed[in.Topic] == nil {
+			mixed[in.Topic] = p.mix(inTopic(usual, in.Topic), inTopic(aborted, in.Topic))
+		}
+		all, mixed[in.Topic] = append(all, mixed[in.Topic][0]...), mixed[in.Topic][1:]
+	}
+	return all
+}
+
+// mix returns each usual record of one topic with those that the kinds of the plan add to it. A new record comes together with the one
+// after it, so that there is a rest of the batch to lose.
+func (p Plan) mix(usual, aborted []engine.Input) [][]engine.Input {
+	n, all := len(usual), make([][]engine.Input, len(usual))
 	if p.has(model.InputLarge) {
 		p.padOne(usual)
 	}
@@ -72,8 +100,8 @@ func (p Plan) mix(usual, aborted []engine.Input) (all []engine.Input) {
 	for i, next := range usual {
 		add := func(kind string, like engine.Input, key, value []byte) {
 			if p.has(kind) {
-				all = append(all, engine.Input{
-					At: next.At, Topic: p.Topic, Key: key, Value: value, Headers: like.Headers, Lane: like.Lane, Kind: kind,
+				all[i] = append(all[i], engine.Input{
+					At: next.At, Topic: next.Topic, Key: key, Value: value, Headers: like.Headers, Lane: like.Lane, Kind: kind,
 					Timestamp: like.Timestamp,
 				})
 			}
@@ -90,7 +118,7 @@ func (p Plan) mix(usual, aborted []engine.Input) (all []engine.Input) {
 			other := p.anonymous(next)
 			add(model.InputUnreadable, other, other.Key, []byte(unreadable))
 		}
-		all = append(all, next)
+		all[i] = append(all[i], next)
 		if i == n-1 { // last, so that the other records have the same offsets in a reference without these
 			for _, k := range slices.Compact([]int{n - 1, n / 2, 0}) { // the oldest last, so that no other repairs what it does
 				add(model.InputResent, usual[k], usual[k].Key, usual[k].Value)
@@ -131,20 +159,20 @@ func (p Plan) padding(in engine.Input) []byte {
 
 // anonymous returns a record without the IDs in its key and its headers.
 func (p Plan) anonymous(in engine.Input) engine.Input {
-	in.Key, in.Headers = p.withoutIDs(in.Key), slices.Clone(in.Headers)
+	in.Key, in.Headers = p.withoutIDs(in.Topic, in.Key), slices.Clone(in.Headers)
 	for i, h := range in.Headers {
-		in.Headers[i].Value = p.withoutIDs(h.Value)
+		in.Headers[i].Value = p.withoutIDs(in.Topic, h.Value)
 	}
 	return in
 }
 
-func (p Plan) withoutIDs(key []byte) []byte {
+func (p Plan) withoutIDs(topic string, key []byte) []byte {
 	for _, id := range p.Reader.IDs("", key) {
 		for _, form := range []string{id, fmt.Sprint(rows.Int32(id))} {
 			key = bytes.ReplaceAll(key, []byte(form), bytes.Repeat([]byte("1"), len(form)))
 		}
 	}
-	if id, _ := p.Reader.Identify(tap.Raw{Topic: p.Topic, Key: key}); id != "" { // not as text
+	if id, _ := p.Reader.Identify(tap.Raw{Topic: topic, Key: key}); id != "" { // not as text
 		return []byte(unreadable)
 	}
 	return key

@@ -33,7 +33,7 @@ const laterHeader = "hopcheck-later"
 const firstLaterID = 9_500_000
 
 // closing returns the later records for record number n and its partners, before they are encoded.
-func (l *Later) closing(in engine.Input, topic, id string, n int) (all []engine.Related) {
+func (l *Later) closing(in engine.Input, id string, n int) (all []engine.Related) {
 	other := rows.ID(firstLaterID + n)
 	renamed := func(text []byte) []byte {
 		for _, form := range []string{uuidMark, idMark, intMark} {
@@ -41,7 +41,7 @@ func (l *Later) closing(in engine.Input, topic, id string, n int) (all []engine.
 		}
 		return text
 	}
-	for _, r := range append([]engine.Related{{Topic: topic, Key: in.Key, Value: in.Value, Headers: in.Headers}}, in.Related...) {
+	for _, r := range append([]engine.Related{{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers}}, in.Related...) {
 		one := engine.Related{Topic: r.Topic, Key: r.Key, Value: l.moved(renamed(r.Value)), Timestamp: l.Timestamp.Add(l.By), Last: true}
 		for _, h := range r.Headers {
 			one.Headers = append(one.Headers, tap.Header{Key: h.Key, Value: renamed(h.Value)})
@@ -78,7 +78,7 @@ func (s *Source) withLater(in engine.Input, id string, n int) engine.Input {
 	for i := range in.Related {
 		in.Related[i].Timestamp = in.Timestamp
 	}
-	in.Related = append(in.Related, s.Later.closing(in, s.Topic, id, n)...)
+	in.Related = append(in.Related, s.Later.closing(in, id, n)...)
 	return in
 }
 

@@ -1,6 +1,7 @@
 package input
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -11,10 +12,12 @@ import (
 
 // Plan describes the input of one run.
 type Plan struct {
+	// Topic is that of the records which have none. Turns is [Source.Turns], or 0 for 1.
 	Topic string
+	Turns int
 	// Record returns the record with this number. It is called in order, from 0.
 	Record  func(n int) engine.Input
-	Records int
+	Records int // of all topics
 	// Shape, Span and Seed are as in [Times]. The first record comes at Begin.
 	Shape       string
 	Begin, Span time.Duration
@@ -27,7 +30,7 @@ type Plan struct {
 	NeedsAll bool
 	// Postpones, if set, is [schedule.Schedule.Postpones].
 	Postpones func(record int) time.Duration
-	// With are some of [Kinds]. Record must then make [ExtraIDs] more records.
+	// With are some of [Kinds]. Record must then make [Plan.ExtraIDs] more records.
 	With []string
 	// Limit is max.message.bytes of the topic, or "". SharesKeys says that a key must go where the producers of other topics send it.
 	Limit      string
@@ -36,13 +39,15 @@ type Plan struct {
 	Reader rows.Reader
 }
 
+func (p Plan) turns() int { return max(p.Turns, 1) }
+
 // A flood of large records ends early, at so many bytes.
 const floodBytes, floodBytesForBatches = 8 << 20, 128 << 20
 
 // Draw returns the input. Without NeedsAll, a flood ends early if Record panics, as one with a fixed list of examples does.
 func (p Plan) Draw() []engine.Input {
 	all := p.records()
-	n := max(0, len(all)-ExtraIDs(p.With))
+	n := max(0, len(all)-p.ExtraIDs())
 	times := Times
 	if p.Times != nil {
 		times = p.Times
@@ -58,7 +63,7 @@ func (p Plan) Draw() []engine.Input {
 		}
 	}
 	p.spreadKeys(all)
-	return p.mix(all[:n], all[n:])
+	return p.mixEach(all[:n], all[n:])
 }
 
 // spreadKeys chooses the partitions for the shapes that are about these. With 24 partitions, eight keys get 1, 12, 23, 10, 21, 8, 19 and 6.
@@ -83,6 +88,7 @@ func Spreads(shape string) bool { return shape != "" && shape != schedule.Steady
 // lane chooses the partition of a record without a key. Records 0 and 8 both have the {n} 0. With 2 partitions, they go to the
 // same one, unless the input is mixed.
 func (p Plan) lane(n int) int32 {
+	n /= p.turns()
 	if p.Shape == schedule.Mixed {
 		n = n%Keys + n/Keys
 	}
@@ -102,9 +108,9 @@ func (p Plan) records() (all []engine.Input) {
 	if p.FillsBatches {
 		mostBytes = floodBytesForBatches
 	}
-	for size := 0; len(all) < p.Records+ExtraIDs(p.With) && (!flood || size < mostBytes); {
+	for size := 0; len(all) < p.Records+p.ExtraIDs() && (!flood || size < mostBytes); {
 		in := p.Record(len(all))
-		if in.Topic = p.Topic; in.Key == nil && (Spreads(p.Shape) || len(p.With)+len(in.Related) > 0) {
+		if in.Topic = cmp.Or(in.Topic, p.Topic); in.Key == nil && (Spreads(p.Shape) || len(p.With)+len(in.Related) > 0) {
 			in.Lane = p.lane(len(all))
 		}
 		all, size = append(all, in), size+len(in.Value)

@@ -15,6 +15,9 @@ import (
 
 // Samples say what the records of a topic look like. Every field may be left out.
 //
+// The samples of several topics are independent streams, and each is judged. But if two topics have samples with the same ID, their
+// records are partners: both get the same IDs, as a join needs.
+//
 // Value, Key and Headers may have marks. {id} is the ID of the record, {uuid} the same ID as a UUID, and {int} the
 // same as a number of 32 bits. {n} counts from 0 to 7, and begins again. In Key and Headers, {.order.id} is that field
 // of the value.
@@ -22,7 +25,7 @@ type Samples struct {
 	// Topic is needed if the program reads several.
 	Topic string
 	// File has JSON lines, a JSON array, or the output of kcat -J. Its records are used in turn. Value is one value
-	// instead. Default: [DefaultValue], and for a further topic the value of the first.
+	// instead. Default: [DefaultValue], and for a further topic a copy of each record of the first.
 	File, Value string
 	// ID says where a sample gets the ID: a field such as "order.id", "key" or "header:NAME", several with commas.
 	// A field keeps its type and form. Default: the marks, or the field "id".

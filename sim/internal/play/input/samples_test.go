@@ -23,7 +23,7 @@ func second(t *testing.T, all ...input.Samples) string {
 			}
 		}
 	}
-	source, err := input.Load(all, "", false, 0)
+	source, err := input.Load(all, input.Options{})
 	if err == nil {
 		err = source.Bind("orders", nil)
 	}

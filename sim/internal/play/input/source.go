@@ -25,40 +25,35 @@ type Schemas interface {
 
 // Source makes records from [Samples]. After [Source.Bind], it is safe for concurrent use.
 type Source struct {
-	// Topic has the records that are judged; "" if it is not known yet. Further are the other topics with input, and
-	// Lookups some of these.
-	Topic            string
-	Further, Lookups []string
+	// Topic has records that are judged; "" if it is not known yet. So do Streams, which have IDs of their own. Further are the other
+	// topics with input, and Lookups some of these.
+	Topic                     string
+	Streams, Further, Lookups []string
 	// Later adds records that close windows, unless it is nil. Set it before Bind.
 	Later *Later
 
-	judged, fixed []template
-	related       []related
-	schemas       Schemas
-	err           atomic.Pointer[error]
-}
-
-// related is a topic in which each record has a partner.
-type related struct {
-	topic    string
-	after    time.Duration
-	partners []template // one for each of Source.judged
+	streams []*stream // that of Topic, and then those of Streams
+	fixed   []template
+	schemas Schemas
+	err     atomic.Pointer[error]
 }
 
 // Bind sets the topic and the schemas, which may be nil. It returns an error if a sample does not give a record.
 func (s *Source) Bind(topic string, schemas Schemas) error {
-	if s.Topic, s.schemas = topic, schemas; schemas != nil {
+	if s.Topic, s.streams[0].topic, s.schemas = topic, topic, schemas; schemas != nil {
 		if err := schemas.Judges(topic); err != nil {
 			return err
 		}
 	}
 	reader := rows.Reader{Small: true}.With(schemas)
-	for n, t := range s.judged {
+	for n := range s.mostSamples() * len(s.streams) {
+		st, nth := s.turn(n)
+		t := st.sample(nth)
 		if t.value == nil { // the caller makes the records
 			continue
 		}
 		in := s.Record(rows.ID(n), n)
-		if id, _ := reader.Identify(tap.Raw{Topic: topic, Key: in.Key, Value: in.Value, Headers: in.Headers}); id == "" && s.Err() == nil {
+		if id, _ := reader.Identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers}); id == "" && s.Err() == nil {
 			return fmt.Errorf("%s: its ID cannot be found again. No digit may stand beside it, and a schema must have its field", t.where)
 		}
 	}
@@ -82,22 +77,24 @@ func (s *Source) keep(r tap.Raw, err error) tap.Raw {
 }
 
 // Example returns the value of the first record, before it is encoded.
-func (s *Source) Example() string { return Fill(string(s.judged[0].value), rows.ID(1), 1) }
+func (s *Source) Example() string { return Fill(string(s.streams[0].judged[0].value), rows.ID(1), 1) }
 
 // Record returns the record with this ID and number, from the samples.
 func (s *Source) Record(id string, n int) engine.Input {
-	r := s.keep(s.judged[n%len(s.judged)].fill(id, n))
+	st, nth := s.turn(n)
+	r := s.keep(st.sample(nth).fill(id, nth))
 	return s.Complete(engine.Input{Key: r.Key, Value: r.Value, Headers: r.Headers}, id, n)
 }
 
-// Complete adds to a record the later events of its entity and its partners in other topics, and encodes them all.
+// Complete adds to a record its topic, the later events of its entity and its partners in other topics, and encodes them all.
 func (s *Source) Complete(in engine.Input, id string, n int) engine.Input {
-	in.Related = slices.Clone(in.Related)
+	st, n := s.turn(n)
+	in.Topic, in.Related = st.topic, slices.Clone(in.Related)
 	from := make([]template, len(in.Related)) // of each partner, for errors
-	for i, t := range s.judged[n%len(s.judged)].later {
-		in.Related, from = append(in.Related, s.event(t, i+1, in.Key, id, n)), append(from, t)
+	for i, t := range st.sample(n).later {
+		in.Related, from = append(in.Related, s.event(t, i+1, in, id, n)), append(from, t)
 	}
-	for _, more := range s.related {
+	for _, more := range st.related {
 		t := more.partners[n%len(more.partners)]
 		if t.value == nil {
 			t.value, t.headers = in.Value, slices.Concat(in.Headers, t.headers)
@@ -109,13 +106,13 @@ func (s *Source) Complete(in engine.Input, id string, n int) engine.Input {
 		from = append(from, t)
 		in.Related = append(in.Related, engine.Related{After: more.after, Topic: more.topic, Key: r.Key, Value: r.Value, Headers: r.Headers})
 	}
-	in = s.withLater(engine.Input{Key: in.Key, Value: in.Value, Headers: in.Headers, Related: in.Related}, id, n)
+	in = s.withLater(engine.Input{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers, Related: in.Related}, id, n)
 	from = append(from, make([]template, len(in.Related)-len(from))...)
 	for i, partner := range in.Related {
 		r := s.encoded(from[i], partner.Topic, tap.Raw{Key: partner.Key, Value: partner.Value})
 		in.Related[i].Key, in.Related[i].Value = r.Key, r.Value
 	}
-	r := s.encoded(s.judged[n%len(s.judged)], s.Topic, tap.Raw{Key: in.Key, Value: in.Value})
+	r := s.encoded(st.sample(n), st.topic, tap.Raw{Key: in.Key, Value: in.Value})
 	in.Key, in.Value = r.Key, r.Value
 	return in
 }
@@ -145,11 +142,11 @@ func (s *Source) encoded(from template, topic string, r tap.Raw) tap.Raw {
 
 // Small reports whether some record has its ID as a number of 32 bits: see [rows.Reader].
 func (s *Source) Small() bool {
-	return slices.ContainsFunc(s.judged, template.small) ||
-		slices.ContainsFunc(s.related, func(r related) bool { return slices.ContainsFunc(r.partners, template.small) })
+	hasSmall := func(r related) bool { return slices.ContainsFunc(r.partners, template.small) }
+	return s.hasJudged(template.small) || slices.ContainsFunc(s.streams, func(st *stream) bool { return slices.ContainsFunc(st.related, hasSmall) })
 }
 
-// HasTombstones reports whether the samples of Topic had a record without a value. The source makes none: see [Plan].With.
+// HasTombstones reports whether the samples that are judged had a record without a value. The source makes none: see [Plan].With.
 func (s *Source) HasTombstones() bool {
-	return slices.ContainsFunc(s.judged, func(t template) bool { return t.besideTombstones })
+	return s.hasJudged(func(t template) bool { return t.besideTombstones })
 }

@@ -118,11 +118,13 @@ func (t *template) put(place, form string) (was, is string, err error) {
 	return was, is, nil
 }
 
-// spread replaces an ID in a field, and where the sample repeats it. A short one, such as 1, may be elsewhere by chance.
+// distinctLength is that of the shortest ID which is not elsewhere by chance, as 1 may be.
+const distinctLength = 5
+
+// spread replaces an ID in a field, and where the sample repeats it.
 func (t *template) spread(field span, was, is string) {
-	const distinct = 5
 	copies := func(name string) bool {
-		return len(was) >= distinct && (formOf(was) != idMark && formOf(was) != intMark || strings.HasSuffix(strings.ToLower(name), "id"))
+		return len(was) >= distinctLength && (formOf(was) != idMark && formOf(was) != intMark || strings.HasSuffix(strings.ToLower(name), "id"))
 	}
 	t.value = replaced(t.value, was, is, func(s span) bool { return s == field || copies(s.name) })
 	t.key = replaced(t.key, was, is, func(s span) bool { return s.name == field.name || copies(s.name) })
