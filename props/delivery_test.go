@@ -78,6 +78,8 @@ func TestStuckEdges(t *testing.T) {
 		{"a former owner gets the record after a failed commit", afterFailedCommit(fetch("1")), nil},
 		{"a new owner gets it", afterFailedCommit("3s p/1 life 1 reply SyncGroup 2 done group=landing", fetch("1")), []string{"up to @1 of 2"}},
 		{"the same process gets it again", afterFailedCommit(fetch("0")), []string{"up to @1 of 2"}},
+		{"the struck process exits after faults have ended", afterFailedCommit("3s - heal", "4s p/0 life 1 exit err=refused"), nil},
+		{"its successor exits too", afterFailedCommit("3s - heal", "4s p/0 life 2 exit err=refused"), []string{"up to @1 of 2"}},
 		{"one record is left", after(commits("0", "1"), alert, log, commit), []string{"up to @1 of 2"}},
 		{"an older commit arrives after the last has failed", after("2s p/0 life 1 fault note=down", newer, commits("0", "1"), alert, log, commit,
 			"300s - observe object key=k "+both), nil},

@@ -49,15 +49,15 @@ func (p Property) onlyIf(possible func(*model.History) bool) Property {
 // aborted transactions. But an unreadable record needs a dead letter if it has one without faults.
 func Lost(d Delivery) Property {
 	if d.Rest > 0 {
-		says := "Every record of " + d.Subject() + " has an effect when the output has come to rest."
+		says := "Every record of " + d.topicNames() + " has an effect when the output has come to rest."
 		if d.Request != "" {
 			says = "Every request that got 2xx has its effects when the output has come to rest."
 		}
 		return d.property(KindLost, explain.Lost, says, d.restExample(true, "a"), d.restExample(true, "other"))
 	}
-	p := d.property(KindLost, explain.Lost, "Every record of "+d.Subject()+" below the committed offset of "+d.Group+" has an effect.",
+	p := d.property(KindLost, explain.Lost, "Every record of "+d.topicNames()+" below the committed offset of "+d.groupNames()+" has an effect.",
 		d.fill(history("delivery holds")), d.fill(history("lost breaks")))
-	p.Groups = []string{d.Group}
+	p.Groups = d.Groups()
 	return p
 }
 
@@ -65,7 +65,7 @@ func Lost(d Delivery) Property {
 // effect replaces another, such as an object with the same key or a repeated PUT request, that is not a duplicate.
 // Records of the topic with the same ID count as one.
 func Duplicate(d Delivery) Property {
-	return d.property(KindDuplicate, explain.Repeated, "No record of "+d.Subject()+" has an effect twice.", d.fill(history("delivery holds")), d.fill(history("duplicate breaks")))
+	return d.property(KindDuplicate, explain.Repeated, "No record of "+d.topicNames()+" has an effect twice.", d.fill(history("delivery holds")), d.fill(history("duplicate breaks")))
 }
 
 // Stuck requires that the group commits all records of the topic within World.Liveness after faults have stopped:
@@ -75,8 +75,8 @@ func Duplicate(d Delivery) Property {
 //
 // World.Drained must wait for the group's commits. If it reports true before, the run ends, and Stuck finds nothing.
 func Stuck(d Delivery) Property {
-	p := d.property(KindStuck, explain.Stuck, "After faults stop, "+d.Group+" processes all records of "+d.Subject()+".", d.fill(history("delivery holds")), d.fill(history("stuck breaks")))
-	if p.Groups = []string{d.Group}; d.Rest > 0 {
+	p := d.property(KindStuck, explain.Stuck, "After faults stop, "+d.groupNames()+" processes all records of "+d.topicNames()+".", d.fill(history("delivery holds")), d.fill(history("stuck breaks")))
+	if p.Groups = d.Groups(); d.Rest > 0 {
 		p.Says, p.Topics, p.Groups = "After faults stop, the program takes all input, and its output comes to rest.", nil, nil
 		p.Holds, p.Breaks = "1 0s - heal\n", "1 0s - heal\n2 300s - alert not-drained note=5m0s\n"
 	}
@@ -106,7 +106,7 @@ func Partial(d Delivery) Property {
 // It compares only effects that have an order: records in one partition, versions of one object, and calls with
 // the same [Effect].Sink. It concludes nothing about records without a key.
 func Reordered(d Delivery) Property {
-	return d.property(KindReordered, explain.Reordered, "Records of "+d.Subject()+" with the same key have their effects in their order.",
+	return d.property(KindReordered, explain.Reordered, "Records of "+d.topicNames()+" with the same key have their effects in their order.",
 		d.fill(history("order holds")), d.fill(history("order breaks")))
 }
 
@@ -119,7 +119,7 @@ func Reordered(d Delivery) Property {
 // A key also ends with an old record if its last one is [Lost]: the effects 1, 2 of three records break Stale, and 1, 3 do not.
 // It concludes nothing about a key without any effect, or one whose last record is a tombstone, a dead letter or filtered.
 func Stale(d Delivery) Property {
-	return d.property(KindStale, explain.Stale, "The last effect of each key in "+d.Subject()+" is that of its last record.", d.fill(history("order holds")), d.fill(history("order breaks")))
+	return d.property(KindStale, explain.Stale, "The last effect of each key in "+d.topicNames()+" is that of its last record.", d.fill(history("order holds")), d.fill(history("order breaks")))
 }
 
 // EventsInOrder requires that the row of an entity does not end with the value of an earlier event because a later one
@@ -130,7 +130,7 @@ func Stale(d Delivery) Property {
 // dead letter, or with several rows in a sink.
 func EventsInOrder(d Delivery) Property {
 	d.Reference, d.Entities = cmp.Or(d.Reference, new(Reference)), true // so that the one in the history counts
-	p := d.property(KindReordered, explain.Overwritten, "No event of "+d.Subject()+" has its first effect after a later event of its entity, and overwrites that one's.",
+	p := d.property(KindReordered, explain.Overwritten, "No event of "+d.topicNames()+" has its first effect after a later event of its entity, and overwrites that one's.",
 		d.eventsExample("paid", "shipped"), d.eventsExample("shipped", "paid"))
 	p.Name += "-events"
 	return p
@@ -140,14 +140,14 @@ func EventsInOrder(d Delivery) Property {
 // does not replace a later event of its key.
 func OncePerEvent(d Delivery) Property {
 	d.With = append(slices.Clip(d.With), model.InputResent)
-	return d.property(KindResent, explain.Resent, "An event that is sent to "+d.Subject()+" twice has its effect once.",
+	return d.property(KindResent, explain.Resent, "An event that is sent to "+d.topicNames()+" twice has its effect once.",
 		d.fill(resentInput+"end=1 {@0 id=a}]\n"), d.fill(resentInput+"end=2 {@0 id=a} {@1 id=a}]\n"))
 }
 
 // AbortedInput requires that records of aborted transactions have no effect. If no sink has IDs, it requires that the
 // program does not fetch them with read_uncommitted: it cannot tell them from other records then.
 func AbortedInput(d Delivery) Property {
-	return d.property(KindAborted, explain.Aborted, "No record of an aborted transaction in "+d.Subject()+" has an effect.",
+	return d.property(KindAborted, explain.Aborted, "No record of an aborted transaction in "+d.topicNames()+" has an effect.",
 		d.fill(abortedInput+"{@0 id=b}]\n"), d.fill(abortedInput+"{@0 id=a}]\n"))
 }
 

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/explain"
+	"github.com/hopcheck/hopcheck/props/internal/list"
 	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
 
@@ -13,10 +15,7 @@ import (
 // judged at rest.
 type Stream struct{ Topic, Group string }
 
-// AllStreams returns d.Topic with d.Group, and then d.Streams.
-func (d Delivery) AllStreams() []Stream { return append([]Stream{{d.Topic, d.Group}}, d.Streams...) }
-
-// Topics returns those of [Delivery.AllStreams].
+// Topics returns d.Topic, and then those of d.Streams.
 func (d Delivery) Topics() []string { return d.input().Topics() }
 
 // Judges reports whether a topic is one of [Delivery.Topics].
@@ -29,6 +28,18 @@ func (d Delivery) GroupOf(topic string) string { return d.input().GroupOf(topic)
 
 // Subject ends the names of the properties of d: "orders", or "orders+refunds".
 func (d Delivery) Subject() string { return strings.Join(d.Topics(), And) }
+
+// Groups returns those of all [Delivery.Topics], each once.
+func (d Delivery) Groups() []string { return list.Set(list.Map(d.Topics(), d.GroupOf)) }
+
+func (d Delivery) topicNames() string { return explain.List(d.Topics()) }
+
+func (d Delivery) groupNames() string {
+	if len(d.Groups()) > 1 {
+		return "the topic's group"
+	}
+	return d.Group
+}
 
 // Inputs yields the [model.Inputs] of each of [Delivery.Topics].
 func (d Delivery) Inputs(h *model.History) iter.Seq[model.Entry] {

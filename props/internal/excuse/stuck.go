@@ -64,7 +64,7 @@ func stuckAtRest(run *baseline.Run) []Backlog {
 // repeat a commit, because the next one covers it. At the end of the input there is no next one.
 //
 // Either the program has asked for that commit, or it got no records after the last fault. It must not have failed
-// or tried in vain since faults ended.
+// or tried in vain since faults ended. But a process that a fault has struck may take until after that to exit.
 //
 // Records that it gets after that commit need a new one. But a former owner of the partition may still get some, and drop them.
 func lastCommitFailed(run *baseline.Run, log *model.Log, end int64) (asked, idle bool) {
@@ -72,15 +72,16 @@ func lastCommitFailed(run *baseline.Run, log *model.Log, end int64) (asked, idle
 	group := run.GroupOf(log.Topic)
 	outOfGroup := refusedUntilRejoin(run, group)
 	mayOwn := make(map[model.Incarnation]bool) // who has last asked for that commit, or has started or joined since
+	struck := make(map[model.Incarnation]bool)
 	for e := range run.Events {
 		switch {
 		case e.Kind == model.Start || e.Assigns():
 			mayOwn[e.Incarnation()] = true
 		case e.Kind == model.Fault || e.Kind == model.Pause:
-			faulty, idle = true, true
+			faulty, idle, struck[e.Incarnation()] = true, true, true
 		case e.Kind == model.Heal:
 			healed = true
-		case e.Kind == model.Exit && e.Err != "" && healed:
+		case e.Kind == model.Exit && e.Err != "" && healed && !struck[e.Incarnation()]:
 			return false, false
 		}
 		for _, p := range e.Parts {

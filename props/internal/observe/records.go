@@ -56,10 +56,10 @@ func (run *Run) record(e model.Entry) *Record {
 }
 
 func (run *Run) readRecords() {
-	if run.in.Topic == model.HTTPRequests {
-		return
-	}
 	for _, e := range run.in.Entries(run.History) {
+		if e.Topic == model.HTTPRequests { // see readRequests
+			continue
+		}
 		rec := run.record(e)
 		if r := rec.InLog(); r != nil && r.Kind == model.Aborted || e.Event.AbortsInput() {
 			run.Aborted = append(run.Aborted, rec)

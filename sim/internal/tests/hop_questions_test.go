@@ -26,6 +26,10 @@ func pasted(h sim.Hop, statements ...props.Correction) sim.Hop {
 		switch {
 		case c.Filters:
 			h.Filters = true
+		case c.Input != "":
+			h.Input = append(slices.Clip(h.Input), sim.Samples{Topic: c.Input, Value: `{"id":"{id}"}`})
+		case c.Without != "":
+			h.Without = append(slices.Clip(h.Without), c.Without)
 		case c.Claims != nil:
 			h.Claims = nil
 			for _, claim := range c.Claims {

@@ -171,12 +171,7 @@ func TestCopiedInputIsNamed(t *testing.T) {
 	}
 }
 
-func TestTopicWithoutInputIsNamed(t *testing.T) {
-	if said := summaryOf(t, sim.Hop{Run: shipping(false), Topic: "orders", Record: func(id string, _ *rand.Rand) sim.Input {
-		return sim.Input{Key: []byte(id), Value: []byte("new")}
-	}}, 8); !strings.Contains(said, "also reads payments, which got no records") {
-		t.Error(said)
-	}
+func TestSamplesOfUnreadTopic(t *testing.T) {
 	_, err := simtest.HopWorld(t, sim.Hop{Run: EachParcel(labelled), Topic: "orders", Input: []sim.Samples{{Topic: "paymnets"}}})
 	if err == nil || !strings.Contains(err.Error(), "topic paymnets gets records, but the program reads orders") {
 		t.Error(err)

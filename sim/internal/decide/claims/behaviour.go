@@ -14,7 +14,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/play/input"
-	"github.com/hopcheck/hopcheck/sim/internal/util/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/util/message"
 )
 
@@ -74,13 +73,7 @@ func (b Behaviour) String() string {
 }
 
 // GroupNames names the groups of all streams.
-func (b Behaviour) GroupNames() string {
-	var all []string
-	for _, s := range b.AllStreams() {
-		all = collection.Including(all, model.Printable(s.Group))
-	}
-	return strings.Join(all, ", ")
-}
+func (b Behaviour) GroupNames() string { return model.Printable(strings.Join(b.Groups(), ", ")) }
 
 // ClaimsAny reports whether the hop claims one of some guarantees.
 func (b Behaviour) ClaimsAny(some ...Claim) bool {

@@ -31,29 +31,37 @@ func topicAskedBy(q props.Question) string {
 	return q.Yes[0].Input
 }
 
+// RecordCounts counts records over all runs. Records are those that need a result with their ID, and the others are among them.
+type RecordCounts struct {
+	Records int `json:"records"`
+	Lost int `json:"lost"`
+	Repeated int `json:"repeated"`
+	// Unknown are those whose loss is in doubt.
+	Unknown int `json:"unknown"`
+}
+
 // topicObservations are what the runs show of each topic.
 type topicObservations struct {
-	// Judged counts by topic the records that are known not to be lost, and Repeated those among them that have too many rows.
-	Judged, Repeated map[string]int
+	Counts map[string]RecordCounts // by topic, if there are several streams
 	// Own are topics without input that the program has filled itself after a fault, whatever their names.
 	Own []string
 }
 
 func (s *topicObservations) add(more topicObservations) {
-	s.Judged, s.Repeated = addCounts(s.Judged, more.Judged), addCounts(s.Repeated, more.Repeated)
+	for topic, counts := range more.Counts {
+ s.count(topic, counts)
+}
 	for _, topic := range more.Own {
 		s.Own = collection.Including(s.Own, topic)
 	}
 }
 
-func addCounts(sum, more map[string]int) map[string]int {
-	if sum == nil && len(more) > 0 {
-		sum = make(map[string]int)
+func (s *topicObservations) count(topic string, more RecordCounts) {
+	if s.Counts == nil {
+		s.Counts = make(map[string]RecordCounts)
 	}
-	for name, n := range more {
-		sum[name] += n
-	}
-	return sum
+	sum := s.Counts[topic]
+	s.Counts[topic] = RecordCounts{sum.Records + more.Records, sum.Lost + more.Lost, sum.Repeated + more.Repeated, sum.Unknown + more.Unknown}
 }
 
 // withoutAnswered returns questions without those about the program's own topics.
@@ -62,14 +70,11 @@ func (s topicObservations) withoutAnswered(all []props.Question) []props.Questio
 }
 
 // topicsIn reads a passing run, which has these records.
-func (b Behaviour) topicsIn(h *model.History, records []props.Fate) topicObservations {
-	seen := topicObservations{Judged: make(map[string]int), Repeated: make(map[string]int)}
+func (b Behaviour) topicsIn(h *model.History, records []props.Fate) (seen topicObservations) {
+	oneIf := map[bool]int{true: 1}
 	for _, f := range records {
-		if b.Streams != nil && len(f.Effects) > 0 && !f.Lost && f.Doubt == "" {
-			seen.Judged[f.Position.Topic]++
-			if f.Repeated {
-				seen.Repeated[f.Position.Topic]++
-			}
+		if b.Streams != nil && !f.Filtered {
+			seen.count(f.Position.Topic, RecordCounts{1, oneIf[f.Lost], oneIf[f.Repeated], oneIf[f.Doubt != ""]})
 		}
 	}
 	for _, q := range b.FirstQuestions {
@@ -92,22 +97,20 @@ type TopicAnswer struct {
 	Topic string `json:"topic"`
 	// Sinks are those in which its records have their results without faults.
 	Sinks []string `json:"sinks"`
-	// Records counts over all runs those that have their results or a dead letter, and Repeated those among them that have too many.
-	Records  int `json:"records"`
-	Repeated int `json:"repeated"`
+	RecordCounts
 }
 
-// String returns its line in the verdict: "refunds -> table refunds: 800 records arrived, 3 of them more than once".
+// String returns its line in the verdict: "refunds -> table refunds: 800 records, 0 lost, 3 repeated".
 func (a TopicAnswer) String() string {
-	if a.Records == 0 {
+	if len(a.Sinks) == 0 {
 		return a.Topic + ": no result has the ID of a record, so only sums and rules can show a loss"
 	}
-	repeated := "none more than once"
-	if a.Repeated > 0 {
-		repeated = fmt.Sprint(a.Repeated, " of them more than once")
+	text := fmt.Sprintf("%s -> %s: %s, %s lost, %s repeated", a.Topic, strings.Join(a.Sinks, ", "),
+		fit.Count(a.Records, "record"), fit.Thousands(a.Lost), fit.Thousands(a.Repeated))
+	if a.Unknown > 0 {
+		text += ", " + fit.Thousands(a.Unknown) + " unknown"
 	}
-	way := strings.TrimSuffix(a.Topic+" -> "+strings.Join(a.Sinks, ", "), " -> ")
-	return fmt.Sprintf("%s: %s arrived, %s", way, fit.Count(a.Records, "record"), repeated)
+	return text
 }
 
 // TopicAnswers returns one for each topic that is judged, if there are several.
@@ -124,7 +127,7 @@ func (t *Tally) TopicAnswers() (all []TopicAnswer) {
 		}
 	}
 	for _, topic := range t.Behaviour.Topics() {
-		all = append(all, TopicAnswer{topic, sinks[topic], t.Seen.Topics.Judged[topic], t.Seen.Topics.Repeated[topic]})
+		all = append(all, TopicAnswer{topic, sinks[topic], t.Seen.Topics.Counts[topic]})
 	}
 	return all
 }

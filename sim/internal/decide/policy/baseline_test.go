@@ -81,7 +81,7 @@ func TestRecordsThatChangeGetANewBaseline(t *testing.T) {
 func TestInputFingerprint(t *testing.T) {
 	of := func(first, second string) string {
 		return inputFingerprint(proptest.History(t, "1 1s world/0 life 1 request Produce 1 [orders/0 {id=a} {id=b}]\n"+
-			fmt.Sprintf("2 1s world/0 life 1 reply Produce 1 done of=1 [orders/0 @0 {@0 id=a %s} {@1 id=b %s}]\n", first, second)), "orders")
+			fmt.Sprintf("2 1s world/0 life 1 reply Produce 1 done of=1 [orders/0 @0 {@0 id=a %s} {@1 id=b %s}]\n", first, second)), props.Delivery{Topic: "orders"})
 	}
 	if of("key=x", "key=y") != of("key=y", "key=x") {
 		t.Error("the order of the records matters")

@@ -173,7 +173,7 @@ func (r Result) parts(columns int) []part {
 			parts = append(parts, open...)
 		}
 	}
-	parts = append(parts, cuttableList(prefixed("  ", r.Topics), "topic", columns, worthUnclaimed))
+	parts = append(parts, cuttableList(prefixed("  ", r.Topics), "topic", columns, worthWarnings))
 	unclaimed := cuttableList(r.Unclaimed, "guarantee", columns, worthUnclaimed)
 	if r.UnclaimedSummary != "" {
 		unclaimed.forms = []string{wrapped(r.UnclaimedSummary, columns)}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/report"

@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/live/exec"
 	"github.com/hopcheck/hopcheck/sim/internal/play/request"
 	"github.com/hopcheck/hopcheck/sim/internal/terminal/exit"

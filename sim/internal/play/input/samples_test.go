@@ -99,7 +99,7 @@ func TestFurtherTopics(t *testing.T) {
 	}{
 		"copy":    {s{Topic: "p"}, order + `"b-ID" {"id":"b-ID"}`},
 		"by ID":   {s{Topic: "p", File: `{"of":"b-2","x":2} {"of":"a-1","x":1}`, ID: "of"}, order + `"b-ID" {"of":"b-ID","x":2}`},
-		"in turn": {s{Topic: "p", File: `{"id":"p1","of":"c9"}`, ID: "of,id"}, order + `"b-ID" {"id":"pID","of":"b-ID"}`},
+		"in turn": {s{Topic: "p", File: `{"id":"p1","of":"a-1"}`, ID: "of,id"}, order + `"b-ID" {"id":"pID","of":"b-ID"}`},
 		"lookup":  {s{Topic: "p", File: `{"id":"ann"}`, Lookup: true}, `"key-1" {"id":"b-ID"}; "ann" {"id":"ann"}`},
 		"twice":   {s{Topic: "orders"}, "topic orders has samples twice: put them into one file"},
 	} {
@@ -134,11 +134,11 @@ func TestEntities(t *testing.T) {
 		"no samples": {[]s{{Entity: "no"}}, "an entity needs samples: give a file with its events, in their order"},
 		"too many":   {[]s{{File: strings.Repeat(order+"\n", 21), Entity: "no"}}, "file0:21: an entity has at most 20 events. Leave some out, or name a field that fewer samples share"},
 		"begins elsewhere": {
-			[]s{{Topic: "orders", File: order, Entity: "no"}, {Topic: "p", File: `{"no":"B-2"}`, Entity: "no"}},
+			[]s{{Topic: "orders", File: order, Entity: "no"}, {Topic: "p", File: `{"no":"B-2"} {"no":"A-1"}`, Entity: "no"}},
 			"file1:1: the first event of B-2 is in topic p. Each entity must begin in the first topic, orders",
 		},
 		"only further": {
-			[]s{{Topic: "orders", File: order}, {Topic: "p", File: payment, Entity: "no"}},
+			[]s{{Topic: "orders", File: order, ID: "no"}, {Topic: "p", File: payment, Entity: "no"}},
 			"the samples of the first topic do not say to which entity they belong: name that field for them too",
 		},
 	} {
