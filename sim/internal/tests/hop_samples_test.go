@@ -26,9 +26,13 @@ import (
 
 // eachRecord commits after it has handled a poll, or if early before.
 func eachRecord(early bool, do func(*Job, *kgo.Record) error, moreTopics ...string) func(context.Context) error {
+	return eachRecordOf(early, do, "billing", append(moreTopics, "orders")...)
+}
+
+func eachRecordOf(early bool, do func(*Job, *kgo.Record) error, group string, topics ...string) func(context.Context) error {
 	return func(ctx context.Context) error {
-		client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"), kgo.DisableAutoCommit(),
-			kgo.BlockRebalanceOnPoll(), kgo.ConsumeTopics(append(moreTopics, "orders")...))
+		client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup(group), kgo.DisableAutoCommit(),
+			kgo.BlockRebalanceOnPoll(), kgo.ConsumeTopics(topics...))
 		if err != nil {
 			return err
 		}

@@ -15,6 +15,8 @@ import (
 var steps = map[string]string{
 	"fetch":    "reply Fetch 1 done [in/0 {@0 id=a} {@1 id=b}]",
 	"lookup":   "reply Fetch 1 done [users/0 {@0 id=a}]",
+	"partner":  "reply Fetch 1 done [paid/0 {@0 id=a}]",
+	"settled":  "request OffsetCommit 1 [paid/0 @1]",
 	"commit":   "request OffsetCommit 1 [in/0 @1]",
 	"refused":  "request OffsetCommit 1 [in/0 @1 err=ILLEGAL_GENERATION]",
 	"begin":    "call sql-begin 1",
@@ -100,6 +102,20 @@ func TestLives(t *testing.T) {
 		}
 		if text := strings.Join(got, "; "); text != want {
 			t.Errorf("%s:\n got %s\nwant %s", script, text, want)
+		}
+	}
+}
+
+// TestPartners has two records with the ID a. The first write may be for the partner, so its commit does not surely come too early.
+func TestPartners(t *testing.T) {
+	r := crashes.Reader{Delivery: props.Delivery{Topic: "in", Reads: []string{"paid"}, Joins: []string{"paid"}}, Procs: []string{"p/0"}}
+	for script, isSure := range map[string]bool{
+		"fetch partner insert settled insert commit": false,
+		"fetch commit insert":                        true,
+	} {
+		spans := r.Read(history(script), nil).Spans
+		if got := slices.ContainsFunc(spans, func(s crashes.Span) bool { return s.Sure }); got != isSure {
+			t.Errorf("%s: an early commit is sure: %v, want %v", script, got, isSure)
 		}
 	}
 }
