@@ -79,10 +79,10 @@ func (d Delivery) hasSink(fits func(*baseline.Sink) bool) bool {
 
 // rowsVary reports whether a sink of results has another number of rows than one for each record.
 func rowsVary(k *baseline.Sink) bool {
-	return k.Role == baseline.Results && k.IDs && !k.Uncounted && (k.Least != 1 || k.Most != 1)
+	return k.Role == baseline.Results && k.IDs && !k.Uncounted && (k.Fewest() != 1 || k.Most != 1)
 }
 
-// Uniform reports whether every record has one row in each sink of results, or as many as stated. Then
+// Uniform reports whether every record has one row in each sink of results for its topic, or as many as stated. Then
 // [Reference.General] finds lost and repeated records for any input.
 func (d Delivery) Uniform() bool {
 	return d.Reference != nil && !d.Filters && !d.Entities && !d.Reference.all.Mixed && !d.hasSink(rowsVary)

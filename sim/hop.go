@@ -35,8 +35,8 @@ type Hop struct {
 	// returns more that a program can use in a simulation.
 	Run func(ctx context.Context) error
 
-	// Topic is what the program reads, Group its consumer group. If they are empty, the test finds them in a run
-	// without faults. If you name them, the test fails if the program uses others.
+	// Topic is what the program reads, or the first of several, and Group its consumer group. If they are empty, the test finds
+	// them in a run without faults. If you name them, the test fails if the program uses others.
 	Topic, Group string
 	// Record returns a record that the program understands, with this ID of ten digits in its key, its value or a
 	// header: see also [UUID] and [Int32]. The test fills in At and Topic. Default: the value {"id":"4700000001"}, and
@@ -44,10 +44,10 @@ type Hop struct {
 	Record func(id string, rng *rand.Rand) Input
 	// Generator is Record for a generator of rapid. A failure then shrinks the values too. Its saved schedule has them.
 	Generator func(id string) *rapid.Generator[Input]
-	// Input makes the records from samples instead, such as {File: "orders.jsonl", ID: "order_id"}. With samples of
-	// further topics, each record has a partner there with the same ID.
+	// Input makes the records from samples instead, such as {File: "orders.jsonl", ID: "order_id"}. Give samples for each
+	// topic that the program reads: see docs/guides/topics.md.
 	Input []Samples
-	// Records is how many records a run has, default 40, or up to 50 with more samples.
+	// Records is how many records a run has in each topic, default 40, or up to 50 with more samples.
 	// They come one every half second, in bursts, or all at once.
 	// If the program flushes by a slow timer, they are spread over three of its periods. If it flushes only by size, a run has more.
 	// If you leave it out, some runs get a flood of about a thousand. A program that waits for a full batch gets one anyway.
@@ -85,7 +85,7 @@ type Hop struct {
 	// program: default 2, or 1 for a consumer that joins no group.
 	Partitions int32
 	Replicas   int
-	// Config has settings of the topic, such as "retention.ms" and "cleanup.policy".
+	// Config has settings of each input topic, such as "retention.ms" and "cleanup.policy".
 	Config map[string]string
 	// Changes happen to the topics and the group while the program runs: "adds-partition",
 	// "removes-records", "expires-offsets". Default: none.
@@ -197,5 +197,5 @@ const Retries = hop.Retries
 // then only gets a warning. "midnight" is the end of a day between a delivery and its repetition. "partial-batch" accepts that a program
 // which flushes only by size leaves its last records waiting. "recovery" is a fault for a process that has restarted or taken over.
 // "late-response" is a write or commit that succeeds, but whose response is delayed.
-// Without can also name the untested cells in a row of the table, as the verdict prints them.
+// Without can also name the untested cells in a row of the table, as the verdict prints them, and a topic that gets no input: "topic:refunds".
 func Risks() []string { return scenario.Risks() }

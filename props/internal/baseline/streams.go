@@ -2,6 +2,7 @@ package baseline
 
 import (
 	"maps"
+	"slices"
 
 	"github.com/hopcheck/hopcheck/props/internal/list"
 )
@@ -38,6 +39,14 @@ func (l lesson) findTopics() {
 
 // LeastOf is [Learnt].Least for the topic of a record.
 func (k *Sink) LeastOf(rec *record) int { return max(k.Least, k.Topics[rec.Topic]) }
+
+// Fewest is [Learnt].Least for the topics whose records have rows in the sink.
+func (k *Sink) Fewest() int {
+	if len(k.Topics) == 0 {
+		return k.Least
+	}
+	return slices.Min(slices.Collect(maps.Values(k.Topics)))
+}
 
 // IsForOthers reports whether only the records of other topics have rows in the sink. What the user states of it is then about those.
 func (k *Sink) IsForOthers(rec *record) bool {

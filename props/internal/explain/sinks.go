@@ -116,7 +116,7 @@ func rowsOf(k *sink, now Contents) string {
 		return ""
 	case k.Uncounted:
 		return "the rows of a record differ between runs without faults"
-	case len(k.Topics) > 0 && list.All(list.Keys(k.Topics), func(topic string) bool { return k.Topics[topic] == k.Most }) && k.Least < k.Most:
+	case k.Least < k.Most && k.Fewest() == k.Most:
 		return Plural(k.Most, "row") + " for each " + now.unit() + " of " + List(list.Keys(k.Topics))
 	case k.Least < k.Most:
 		return fmt.Sprintf("%d to %d rows, as the record has without faults", k.Least, k.Most)

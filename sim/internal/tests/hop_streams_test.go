@@ -135,6 +135,17 @@ func TestStatementsStayWithTheirTopic(t *testing.T) {
 	has(t, brokenUnder(t, h, `error program/0 life 1 request Produce 1 among "Produce credits" INVALID_RECORD`), "has no effect in topic credits")
 }
 
+// TestSinkOfOneTopic wants a reference for any input, as a flood needs it, that knows which topic goes to which sink.
+func TestSinkOfOneTopic(t *testing.T) {
+	h := ledger(func(j *Job, r *kgo.Record) { book(j, r); j.Failed(func() { j.Send("credits", "all", "%s", r.Value) }) })
+	f, err := simtest.Hop(h).Discover(t)
+	if err != nil || !f.Uniform() {
+		t.Fatalf("%v, or its records need a baseline for each input", err)
+	}
+	has(t, fmt.Sprint(f.Holdings), "1 row for each record of refunds")
+	has(t, brokenUnder(t, h, `error program/0 life 1 request Produce 1 among "Produce credits" INVALID_RECORD`), "has no effect in topic credits")
+}
+
 func TestFunctionBesideSamples(t *testing.T) {
 	h := ledger(ignoresError)
 	h.Topic, h.Input = "orders", h.Input[1:]

@@ -3,6 +3,7 @@ package scenario
 import (
 	"context"
 	"math/rand/v2"
+	"slices"
 
 	"pgregory.net/rapid"
 
@@ -41,6 +42,14 @@ type HopInput struct {
 func (h *HopSettings) ForgetInput() {
 	h.Input = nil
 	h.InputShapes = nil
+}
+
+// JudgedTopics returns the first topic of w, and those of its further streams.
+func (w World) JudgedTopics() []engine.Topic {
+	isStream := func(name string) bool {
+		return w.Hop.Source != nil && slices.Contains(w.Hop.Source.Streams, name) || w.Hop.Judge != nil && w.Hop.Judge.Judges(name)
+	}
+	return slices.DeleteFunc(slices.Clone(w.Topics), func(t engine.Topic) bool { return t.Name != w.Topics[0].Name && !isStream(t.Name) })
 }
 
 // HasGenerator reports whether the input of w comes from Hop.Generator.

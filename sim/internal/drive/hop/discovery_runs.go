@@ -17,8 +17,8 @@ type discoveryRuns struct {
 	// last is the last run at the usual pace, and paces has its input.
 	last  *model.History
 	paces simulate.Paces
-	// inputTopic is "" until the first run has shown it.
-	inputTopic string
+	// inputTopics are those that are judged. They are nil until the first run has shown them.
+	inputTopics []string
 	// renewing has what the program reads in a new group at each start: see groups.go.
 	renewing []renewal
 	// healthResults says which liveness probes have passed: see health.go.

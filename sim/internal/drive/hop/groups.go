@@ -51,7 +51,7 @@ func (runs *discoveryRuns) watchingGroups(play simulate.BaselinePlayer) simulate
 
 // mayRenew reports whether a run would wait for the commits of a subscription, and the user has not named its group.
 func (runs *discoveryRuns) mayRenew(s props.Subscription) bool {
-	return runs.hop.Group == "" && s.Topic != "" && (runs.hop.Pipeline != nil || s.Topic == runs.inputTopic)
+	return runs.hop.Group == "" && s.Topic != "" && (runs.hop.Pipeline != nil || slices.Contains(runs.inputTopics, s.Topic))
 }
 
 // lookForNewGroups starts the program once more without input, if its group looks made up. A run with records would show a new group
@@ -68,7 +68,7 @@ func (runs *discoveryRuns) lookForNewGroups(idle scenario.World) error {
 	}
 	if runs.hop.Request == "" {
 		idle.Topics = slices.Clone(idle.Topics)
-		addTopic(&idle, runs.inputTopic)
+		addTopic(&idle, runs.inputTopics[0])
 	}
 	_, err := runs.play(idle, pace) // watchingGroups compares the groups
 	return err

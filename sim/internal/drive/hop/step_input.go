@@ -45,7 +45,7 @@ func findInput(runs *discoveryRuns, f Found) (_ Found, err error) {
 	f.World.Input = h.input(f.Behaviour.Topic)
 	addStatedTopics(&f.World, h.Sinks)
 
-	runs.inputTopic = f.Behaviour.Topic
+	runs.inputTopics = append([]string{f.Behaviour.Topic}, h.source.Streams...)
 	if err := runs.lookForNewGroups(idle); err != nil {
 		return f, err
 	}

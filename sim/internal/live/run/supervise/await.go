@@ -3,6 +3,8 @@ package supervise
 import (
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -10,29 +12,33 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/util/halt"
 )
 
-// awaitFetch returns when each partition of the first topic was fetched. By then a consumer has chosen where it starts.
+// awaitFetch returns when each partition of the topics that are judged was fetched. By then a consumer has chosen where it starts.
 // It waits a little longer for replicas that have not read yet, unless a fault may keep them from that.
 func (r *run) awaitFetch() error {
 	const forReplicas = 10 * time.Second // a member learns of a rebalance within 3 s, and a cooperative one needs two
 	r.awaitsFetch.Store(true)
 	defer r.awaitsFetch.Store(false)
-	topic, fetched := r.World.Topics[0], make(map[int32]bool)
+	topic, partitions, fetched := r.World.Topics[0], 0, make(map[model.Position]bool)
+	var names []string
+	for _, t := range r.World.JudgedTopics() {
+		names, partitions = append(names, t.Name), partitions+int(t.Partitions)
+	}
 	readers, wanted := make(map[string]bool), 0
 	var until time.Time
 	var polls Polls
 	struck := false
 	events, over := follow(r.Written), time.After(r.Safety/2)
-	for len(fetched) < int(topic.Partitions) || len(readers) < wanted && time.Now().Before(until) {
+	for len(fetched) < partitions || len(readers) < wanted && time.Now().Before(until) {
 		select {
 		case <-r.stopping.Done():
 			return nil
 		case <-over:
-			if !r.NewGroups || len(fetched) >= int(topic.Partitions) {
+			if !r.NewGroups || len(fetched) >= partitions {
 				return nil
 			}
 			// A new group may start at the end, so records that are sent now would look lost.
 			if !struck {
-				return fmt.Errorf("the program did not read all partitions of %s within %v", topic.Name, r.Safety/2)
+				return fmt.Errorf("the program did not read all partitions of %s within %v", strings.Join(names, " and "), r.Safety/2)
 			}
 			if r.hadTimeToStart() { // then only input can show that it is stuck
 				return nil
@@ -43,8 +49,8 @@ func (r *run) awaitFetch() error {
 		err := events.read(math.MaxInt64, func(e *model.Event) {
 			polled := polls.Apply(e) && r.World.Rest.Long > 0
 			for _, p := range e.Parts {
-				if e.Kind == model.Request && (e.Op == "Fetch" || polled) && p.Topic == topic.Name {
-					fetched[p.Partition], readers[e.Proc] = true, true
+				if e.Kind == model.Request && (e.Op == "Fetch" || polled) && slices.Contains(names, p.Topic) {
+					fetched[model.Position{Topic: p.Topic, Partition: p.Partition}], readers[e.Proc] = true, true
 				}
 			}
 			if e.Kind.Injected() {

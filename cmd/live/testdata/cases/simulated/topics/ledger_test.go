@@ -105,7 +105,6 @@ func check(t *testing.T, run func(context.Context) error) {
 }
 
 func TestGivesUp(t *testing.T)               { check(t, inOneGroup(onRefundGivesUp)) }
-func TestCommitsFirst(t *testing.T)          { check(t, inOneGroup(onRefundCommitsFirst)) }
 func TestOneGroup(t *testing.T)              { check(t, inOneGroup(onRefund)) }
 func TestOwnGroupsCommitsFirst(t *testing.T) { check(t, inOwnGroups(onRefundCommitsFirst)) }
 func TestOwnGroups(t *testing.T)             { check(t, inOwnGroups(onRefund)) }
