@@ -33,8 +33,8 @@ func topicAskedBy(q props.Question) string {
 
 // RecordCounts counts records over all runs. Records are those that need a result with their ID, and the others are among them.
 type RecordCounts struct {
-	Records int `json:"records"`
-	Lost int `json:"lost"`
+	Records  int `json:"records"`
+	Lost     int `json:"lost"`
 	Repeated int `json:"repeated"`
 	// Unknown are those whose loss is in doubt.
 	Unknown int `json:"unknown"`
@@ -49,8 +49,8 @@ type topicObservations struct {
 
 func (s *topicObservations) add(more topicObservations) {
 	for topic, counts := range more.Counts {
- s.count(topic, counts)
-}
+		s.count(topic, counts)
+	}
 	for _, topic := range more.Own {
 		s.Own = collection.Including(s.Own, topic)
 	}
