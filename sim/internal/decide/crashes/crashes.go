@@ -5,7 +5,7 @@
 // every 25th record, it has a fourth: "committed" alone.
 //
 // effects.go says at which event a write or a commit takes effect, with the help of transactions.go. records.go applies these to the
-// records. spans.go turns their lives into states and pairs.
+// records, and topics.go tells apart those with one ID. spans.go turns their lives into states and pairs.
 package crashes
 
 import (

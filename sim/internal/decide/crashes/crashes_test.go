@@ -106,16 +106,25 @@ func TestLives(t *testing.T) {
 	}
 }
 
-// TestPartners has two records with the ID a. The first write may be for the partner, so its commit does not surely come too early.
+// TestPartners has two records with the ID a, and wants to know whether some commit is early, and whether that is sure.
 func TestPartners(t *testing.T) {
-	r := crashes.Reader{Delivery: props.Delivery{Topic: "in", Reads: []string{"paid"}, Joins: []string{"paid"}}, Procs: []string{"p/0"}}
-	for script, isSure := range map[string]bool{
-		"fetch partner insert settled insert commit": false,
-		"fetch commit insert":                        true,
+	for script, want := range map[string]string{
+		"fetch partner insert settled insert commit": "",
+		"fetch partner insert commit insert settled": "",
+		"fetch partner commit settled insert":        "early",
+		"fetch commit insert":                        "sure",
 	} {
-		spans := r.Read(history(script), nil).Spans
-		if got := slices.ContainsFunc(spans, func(s crashes.Span) bool { return s.Sure }); got != isSure {
-			t.Errorf("%s: an early commit is sure: %v, want %v", script, got, isSure)
+		r := crashes.Reader{Delivery: props.Delivery{Topic: "in", Reads: []string{"paid"}, Joins: []string{"paid"}}, Procs: []string{"p/0"}}
+		got := ""
+		for _, s := range r.Read(history(script), nil).Spans {
+			if s.Sure {
+				got = "sure"
+			} else if s.State.Early && got == "" {
+				got = "early"
+			}
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", script, got, want)
 		}
 	}
 }

@@ -12,15 +12,14 @@ import (
 // record is a record or a request in one program. The events of an entity are several records with one ID.
 type record struct {
 	program, id string
-	topic       string // from which it was fetched, or ""
-	stream      string // see State.Topic
-	// hasPartner says that the test has sent its ID to another topic too. No ID then shows for which of the two a write is.
-	hasPartner bool
-	offset     int64
-	holder     *process
-	sinks      []*sink // by name
-	committed  string  // the fact, or ""
-	parked     bool    // it needs no result, as after its dead letter
+	topic       string    // from which it was fetched, or ""
+	stream      string    // see State.Topic
+	partners    []*record // see topics.go
+	offset      int64
+	holder      *process
+	sinks       []*sink // by name
+	committed   string  // the fact, or ""
+	parked      bool    // it needs no result, as after its dead letter
 	// needs is the last event that gave it a result which it lacked. surely is that for a write with its ID.
 	needs, surely int64
 	life          []stage
@@ -132,30 +131,9 @@ func (rs *records) add(p *process, id string) *record {
 	return r
 }
 
-// addFetched adds a record of a topic. If that is one for retries, the record stays in the stream that it has come from.
-func (rs *records) addFetched(p *process, id, topic string) *record {
-	d, name := &rs.Delivery, [2]string{p.program, id}
-	earlier := slices.Clone(rs.byID[name])
-	r := rs.add(p, id)
-	if r.topic = topic; d.Streams != nil && d.Judges(topic) {
-		r.stream = topic
-	}
-	for _, other := range earlier {
-		r.stream = cmp.Or(r.stream, other.stream)
-		if isJoin := slices.Contains(d.Joins, topic) || slices.Contains(d.Joins, other.topic); isJoin && !d.Entities {
-			r.hasPartner, other.hasPartner = true, other.hasPartner || other.committed == ""
-		}
-	}
-	return r
-}
-
 // find returns the record for which a process writes to a sink. A relay gets its records by no Fetch, so they begin here.
 func (rs *records) find(p *process, id, sink string) *record {
-	all := rs.byID[[2]string{p.program, id}]
-	isPartnerElsewhere := func(r *record) bool { return r.hasPartner && r.holder != p }
-	if own := slices.DeleteFunc(slices.Clone(all), isPartnerElsewhere); len(own) > 0 {
-		all = own
-	}
+	all := withoutPartnersElsewhere(rs.byID[[2]string{p.program, id}], p)
 	for i, r := range all {
 		if i == len(all)-1 || r.committed == "" && !r.parked && r.in(sink).writes == 0 {
 			return r
@@ -251,6 +229,7 @@ func (rs *records) send(p *process, e *model.Event) {
 		in := rs.partition(p, part.Topic, part.Partition)
 		for in.upTo = max(in.upTo, part.Offset); in.committed < len(in.records) && in.records[in.committed].offset < in.upTo; in.committed++ {
 			r := in.records[in.committed]
+			rs.correctGuess(r)
 			r.committed, rs.changed = "committed", append(rs.changed, r)
 			r.parked = r.parked || rs.Delivery.Compacted && r.holder != p // compaction has removed it before p could get it
 		}
