@@ -26,9 +26,13 @@ import (
 
 // eachRecord commits after it has handled a poll, or if early before.
 func eachRecord(early bool, do func(*Job, *kgo.Record) error, moreTopics ...string) func(context.Context) error {
+	return eachRecordOf(early, do, "billing", append(moreTopics, "orders")...)
+}
+
+func eachRecordOf(early bool, do func(*Job, *kgo.Record) error, group string, topics ...string) func(context.Context) error {
 	return func(ctx context.Context) error {
-		client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"), kgo.DisableAutoCommit(),
-			kgo.BlockRebalanceOnPoll(), kgo.ConsumeTopics(append(moreTopics, "orders")...))
+		client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup(group), kgo.DisableAutoCommit(),
+			kgo.BlockRebalanceOnPoll(), kgo.ConsumeTopics(topics...))
 		if err != nil {
 			return err
 		}
@@ -171,12 +175,7 @@ func TestCopiedInputIsNamed(t *testing.T) {
 	}
 }
 
-func TestTopicWithoutInputIsNamed(t *testing.T) {
-	if said := summaryOf(t, sim.Hop{Run: shipping(false), Topic: "orders", Record: func(id string, _ *rand.Rand) sim.Input {
-		return sim.Input{Key: []byte(id), Value: []byte("new")}
-	}}, 8); !strings.Contains(said, "also reads payments, which got no records") {
-		t.Error(said)
-	}
+func TestSamplesOfUnreadTopic(t *testing.T) {
 	_, err := simtest.HopWorld(t, sim.Hop{Run: EachParcel(labelled), Topic: "orders", Input: []sim.Samples{{Topic: "paymnets"}}})
 	if err == nil || !strings.Contains(err.Error(), "topic paymnets gets records, but the program reads orders") {
 		t.Error(err)

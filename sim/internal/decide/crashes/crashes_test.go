@@ -15,6 +15,8 @@ import (
 var steps = map[string]string{
 	"fetch":    "reply Fetch 1 done [in/0 {@0 id=a} {@1 id=b}]",
 	"lookup":   "reply Fetch 1 done [users/0 {@0 id=a}]",
+	"partner":  "reply Fetch 1 done [paid/0 {@0 id=a}]",
+	"settled":  "request OffsetCommit 1 [paid/0 @1]",
 	"commit":   "request OffsetCommit 1 [in/0 @1]",
 	"refused":  "request OffsetCommit 1 [in/0 @1 err=ILLEGAL_GENERATION]",
 	"begin":    "call sql-begin 1",
@@ -100,6 +102,29 @@ func TestLives(t *testing.T) {
 		}
 		if text := strings.Join(got, "; "); text != want {
 			t.Errorf("%s:\n got %s\nwant %s", script, text, want)
+		}
+	}
+}
+
+// TestPartners has two records with the ID a, and wants to know whether some commit is early, and whether that is sure.
+func TestPartners(t *testing.T) {
+	for script, want := range map[string]string{
+		"fetch partner insert settled insert commit": "",
+		"fetch partner insert commit insert settled": "",
+		"fetch partner commit settled insert":        "early",
+		"fetch commit insert":                        "sure",
+	} {
+		r := crashes.Reader{Delivery: props.Delivery{Topic: "in", Reads: []string{"paid"}, Joins: []string{"paid"}}, Procs: []string{"p/0"}}
+		got := ""
+		for _, s := range r.Read(history(script), nil).Spans {
+			if s.Sure {
+				got = "sure"
+			} else if s.State.Early && got == "" {
+				got = "early"
+			}
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", script, got, want)
 		}
 	}
 }

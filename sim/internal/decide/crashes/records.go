@@ -12,6 +12,9 @@ import (
 // record is a record or a request in one program. The events of an entity are several records with one ID.
 type record struct {
 	program, id string
+	topic       string    // from which it was fetched, or ""
+	stream      string    // see State.Topic
+	partners    []*record // see topics.go
 	offset      int64
 	holder      *process
 	sinks       []*sink // by name
@@ -130,7 +133,7 @@ func (rs *records) add(p *process, id string) *record {
 
 // find returns the record for which a process writes to a sink. A relay gets its records by no Fetch, so they begin here.
 func (rs *records) find(p *process, id, sink string) *record {
-	all := rs.byID[[2]string{p.program, id}]
+	all := withoutPartnersElsewhere(rs.byID[[2]string{p.program, id}], p)
 	for i, r := range all {
 		if i == len(all)-1 || r.committed == "" && !r.parked && r.in(sink).writes == 0 {
 			return r
@@ -176,7 +179,7 @@ func (rs *records) fetch(p *process, parts []model.Part) {
 			if one.Kind != model.Data || one.Offset < in.upTo || !known && i < len(in.records) { // a response begins with a whole batch
 				continue
 			} else if !known {
-				in.append(rs.add(p, slices.Max(strings.Split(one.ID, props.And))), one.Offset) // it may refer to earlier records
+				in.append(rs.addFetched(p, slices.Max(strings.Split(one.ID, props.And)), part.Topic), one.Offset) // it may refer to earlier records
 			}
 			rs.deliver(p, in.records[i])
 		}
@@ -226,6 +229,7 @@ func (rs *records) send(p *process, e *model.Event) {
 		in := rs.partition(p, part.Topic, part.Partition)
 		for in.upTo = max(in.upTo, part.Offset); in.committed < len(in.records) && in.records[in.committed].offset < in.upTo; in.committed++ {
 			r := in.records[in.committed]
+			rs.correctGuess(r)
 			r.committed, rs.changed = "committed", append(rs.changed, r)
 			r.parked = r.parked || rs.Delivery.Compacted && r.holder != p // compaction has removed it before p could get it
 		}
