@@ -21,7 +21,7 @@ func (d Delivery) property(kind Kind, find func(*baseline.Run) []explain.Finding
 	return Property{Name: kind.Of(d.Topic), Says: says, Topics: []string{d.Topic}, Holds: holds, Breaks: breaks, Check: func(h *model.History) []Broken {
 		var f Findings
 		for _, one := range find(d.run(h)) {
-			if f.Add(one.Witness, one.Seqs...); one.Unless != nil {
+			if f.addAbout(About(one.About), one.Witness, one.Seqs...); one.Unless != nil {
 				f[len(f)-1].Unless = new(correctionOf(*one.Unless))
 			}
 		}

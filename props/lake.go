@@ -19,7 +19,8 @@ func BrokenTable(d Delivery) Property {
 			var f Findings
 			for i := range h.Events() {
 				if e := &h.Events()[i]; e.Kind == model.Observe && e.Op == model.BrokenTable && !d.ignores(e.Sink) {
-					f.Add(fmt.Sprintf("%s is broken: %s %s", e.Sink, model.Printable(e.Key), e.Note), e.Seq, lastWrite(h, e.Key))
+					witness := fmt.Sprintf("%s is broken: %s %s", e.Sink, model.Printable(e.Key), e.Note)
+					f.addAbout(About{Sinks: []string{e.Sink}, Places: []string{e.Key}}, witness, e.Seq, lastWrite(h, e.Key))
 				}
 			}
 			return f

@@ -120,7 +120,8 @@ type Deed struct {
 	// ID is that of the record, and "" for a sum. Sink is where it shows, and Witness how.
 	ID, Sink, Witness string `json:"-"`
 
-	seqs []int64
+	about About
+	seqs  []int64
 }
 
 // What a hop can do with a record that it gets twice.
@@ -145,7 +146,7 @@ func OfHop(d Delivery, hop string, kind Kind) Property {
 			var f Findings
 			for _, deed := range d.Deeds(h) {
 				if deed.Hop == hop && deed.Kind == kind {
-					f.Add(deed.Witness, deed.seqs...)
+					f.addAbout(deed.about, deed.Witness, deed.seqs...)
 				}
 			}
 			return f
@@ -170,7 +171,7 @@ func (d Delivery) Deeds(h *model.History) []Deed {
 }
 
 func deedOf(d explain.Deed) Deed {
-	return Deed{d.Hop, Kind(d.Kind), d.From, d.Shares, d.ID, d.Sink, d.Witness, d.Seqs}
+	return Deed{d.Hop, Kind(d.Kind), d.From, d.Shares, d.ID, d.Sink, d.Witness, About(d.About), d.Seqs}
 }
 
 // lastDeeds saves work: each hop has three properties that need the same ones.
@@ -192,8 +193,16 @@ func (d Delivery) AtFault(h *model.History, b Broken, id string) *Deed {
 		}
 	}
 	all := d.Deeds(h)
+	if _, hop, isOfHop := strings.Cut(b.Property, "/@"); isOfHop {
+		all = list.Filter(all, func(x Deed) bool { return x.Hop == hop && x.Kind == b.Kind() })
+	}
+	isWhatBreaks := func(x Deed) bool {
+		isOfSum := x.ID == "" && b.Kind() == KindTotals
+		isOfCopy := x.ID == id && b.Kind() == KindDuplicate && (x.Kind == KindDuplicate || x.Kind == PassesOn)
+		return (isOfSum || isOfCopy) && slices.Contains(b.Sinks, x.Sink)
+	}
 	for _, fits := range []func(Deed) bool{
-		func(x Deed) bool { return x.Witness != "" && strings.HasPrefix(b.Witness, x.Witness) },
+		isWhatBreaks,
 		func(x Deed) bool { return x.ID == id && (x.Kind == KindLost || x.Kind == KindStuck) },
 		func(x Deed) bool {
 			return b.Kind() == KindRule && cmp.Or(x.ID, id) == id && x.Kind != Absorbs && !d.Pipeline.Link(x.Sink)

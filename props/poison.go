@@ -27,6 +27,7 @@ type Poisoning struct {
 	// enough to show that it never will.
 	GivenUp, Blocks bool
 
+	about   About
 	witness string
 	seqs    []int64
 }
@@ -45,7 +46,7 @@ func PoisonPill(d Delivery) Property {
 			var f Findings
 			for _, p := range d.Poisonings(h) {
 				if p.Blocks {
-					f.Add(p.witness, p.seqs...)
+					f.addAbout(p.about, p.witness, p.seqs...)
 				}
 			}
 			return f
@@ -87,24 +88,28 @@ func (d Delivery) poisoning(h *model.History, refused *model.Event, lasts time.D
 			if exits > 0 {
 				did = fmt.Sprintf("exits %d times", exits)
 			}
+			about, name := About{Sinks: []string{poisoned.sink}}, poisoned.id
+			if at, isInput := d.positionOf(h, poisoned.id); isInput {
+				about.Records, name = []model.Position{at}, at.String()
+			}
 			return Poisoning{
-				Sink: poisoned.sink, Blocks: lasts >= triesFor || lasts >= exitsFor && exits > 1, seqs: []int64{refused.Seq, e.Seq},
+				Sink: poisoned.sink, about: about, Blocks: lasts >= triesFor || lasts >= exitsFor && exits > 1, seqs: []int64{refused.Seq, e.Seq},
 				witness: model.Printable(fmt.Sprintf("%s refuses %s for %.0f minutes, and the program %s. It loses nothing, but never gets past that record",
-					poisoned.sink, d.nameOf(h, poisoned.id), lasts.Minutes(), did)),
+					poisoned.sink, name, lasts.Minutes(), did)),
 			}
 		}
 	}
 	return Poisoning{Sink: poisoned.sink, GivenUp: true}
 }
 
-// nameOf names an input record by its position, and anything else by its ID.
-func (d Delivery) nameOf(h *model.History, id string) string {
+// positionOf returns that of the input record with an ID, if there is one.
+func (d Delivery) positionOf(h *model.History, id string) (model.Position, bool) {
 	for in := range model.Inputs(h, d.Topic) {
 		if in.Record.ID == id {
-			return in.Position().String()
+			return in.Position(), true
 		}
 	}
-	return id
+	return model.Position{}, false
 }
 
 // recordWrite is one record in a request.

@@ -36,9 +36,26 @@ type Broken struct {
 	// Seqs are the [model.Event].Seq of the events that show it, ascending. There may be none, if something is
 	// missing.
 	Seqs []int64 `json:"seqs,omitempty"`
+	// About has what the witness names, as data. A property may leave it empty: the story of a failure then searches the witness.
+	About `json:"about,omitzero"`
 	// Unless is set if the finding rests on something that was inferred.
 	Unless *Correction `json:"unless,omitempty"`
 }
+
+// About says what a [Broken] is about. The story and the cause of a failure follow it, whatever the words of the witness are.
+type About struct {
+	// Records are input records. The first one shows the failure best.
+	Records []model.Position `json:"records,omitempty"`
+	// Sinks are named as in a verdict: "topic invoices", "table charges".
+	Sinks []string `json:"sinks,omitempty"`
+	// Places are rows, keys or objects in those sinks, or a partition of the input, such as "orders/0".
+	Places []string `json:"places,omitempty"`
+	// Field is the one whose value is wrong, or "".
+	Field string `json:"field,omitempty"`
+}
+
+// IsZero reports whether a names nothing.
+func (a About) IsZero() bool { return len(a.Records)+len(a.Sinks)+len(a.Places) == 0 && a.Field == "" }
 
 // Sometimes is something that must happen in at least one run of a test, such as a crash. If it never does, the
 // test fails, because its properties may hold only because nothing happened. Put it into World.Sometimes.
@@ -102,6 +119,12 @@ func (f *Findings) Add(witness string, seqs ...int64) {
 	seqs = slices.DeleteFunc(slices.Clone(seqs), func(seq int64) bool { return seq == 0 })
 	slices.Sort(seqs)
 	*f = append(*f, Broken{Witness: witness, Seqs: slices.Compact(seqs)})
+}
+
+// addAbout is [Findings.Add] for a finding with data.
+func (f *Findings) addAbout(about About, witness string, seqs ...int64) {
+	f.Add(witness, seqs...)
+	(*f)[len(*f)-1].About = about
 }
 
 // place returns a position as histories write it.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -85,7 +86,7 @@ func Own(t *testing.T, cases []Case) {
 			}
 			h := History(t, p.Breaks)
 			got := props.Judge(h, []props.Property{p.Property})
-			if diff := cmp.Diff(p.Want, got); diff != "" {
+			if diff := cmp.Diff(p.Want, got, cmpopts.IgnoreTypes(props.About{})); diff != "" {
 				t.Errorf("breaking history (-want +got):\n%s", diff)
 			}
 			for _, h := range []*model.History{new(model.History), unaudited} {

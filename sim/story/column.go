@@ -140,10 +140,8 @@ func (t teller) values(fields map[string]string) string {
 	is, should := t.Run.Holds(t.Row), t.UsualRun.Holds(t.Row)
 	names := slices.AppendSeq(slices.Collect(maps.Keys(is)), maps.Keys(should))
 	slices.Sort(names)
-	if named := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return !strings.Contains(t.Broken.Witness, ": "+name+" is ")
-	}); len(named) > 0 {
-		names = named
+	if slices.Contains(names, t.Broken.Field) {
+		names = []string{t.Broken.Field}
 	}
 	var all []string
 	for _, name := range slices.Compact(names) {

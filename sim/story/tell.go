@@ -95,7 +95,7 @@ func (t teller) odd() trace.Steps {
 // lastRemoval returns the step that has taken a lost record from the place that the failure names, or else from its last place. It may
 // be nil.
 func (t teller) lastRemoval() *trace.Step {
-	named := t.removals.Where(func(s *trace.Step) bool { return trace.Mention(t.Broken.Witness, placeOf(s)) >= 0 })
+	named := t.removals.Where(func(s *trace.Step) bool { return t.NamesPlace(placeOf(s)) })
 	last := cmp.Or(named.Last(), t.removals.Last())
 	storesAgain := func(s *trace.Step) bool { return s.Effective() && s.Has(t.Record) && s.Seq > last.Seq }
 	if last == nil || len(named) == 0 && slices.ContainsFunc(t.Steps, storesAgain) {

@@ -41,26 +41,24 @@ const (
 	UnusualState
 )
 
+// role returns what the rows of a sink mean, and why if that is a guess. The first case that fits counts.
 func (k *Sink) role() (string, Guess) {
 	switch run := k.Run; {
 	case k.Stated.Role != "" || k.Stated.Results():
 		return cmp.Or(k.Stated.Role, Results), 0
-	case run.Plain && (len(run.Always) == 0 || k.Least > 0):
-		return Results, 0
 	case run.Plain:
-		return DeadLetters, 0
-	case !k.Known && k.Whole != k.Name:
+		return k.plainRole(), 0
+	case k.isUnusualState():
 		return DeadLetters, UnusualState
 	case DeadName.MatchString(k.Name):
 		return DeadLetters, NamedDead
-	case strings.HasPrefix(k.Name, "topic "+run.Group+"-") && strings.HasSuffix(k.Name, "-changelog"),
-		strings.HasPrefix(k.Name, "topic changelog__"+run.Group+"--"):
+	case k.isChangelog():
 		return Ignored, NamedChangelog
-	case slices.ContainsFunc(run.controlTopics, func(topic string) bool { return k.Name == "topic "+topic }):
+	case k.isControlTopic():
 		return Ignored, ControlTopic
-	case run.Rest > 0 && !k.IDs && PositionName.MatchString(k.Name):
+	case k.holdsPosition():
 		return Ignored, NamedPosition
-	case !k.Known && (k.Is("topic") || strings.HasPrefix(k.Name, model.ObjectStore) || k.InDatabase() && FailuresName.MatchString(k.Name)):
+	case !k.Known && k.mayHoldDeadLetters():
 		return DeadLetters, UnderFaults
 	case !k.Known:
 		return Ignored, UnderFaults
@@ -70,6 +68,45 @@ func (k *Sink) role() (string, Guess) {
 		return Temporary, AlwaysEmptied
 	}
 	return Results, 0
+}
+
+// plainRole is for a run without a baseline. If some sinks are required, the others have dead letters.
+func (k *Sink) plainRole() string {
+	if isRequired := k.Least > 0; isRequired || len(k.Run.Always) == 0 {
+		return Results
+	}
+	return DeadLetters
+}
+
+// isUnusualState reports whether the sink is a state of a table's rows that no run without faults has.
+func (k *Sink) isUnusualState() bool { return !k.Known && k.Whole != k.Name }
+
+func (k *Sink) isChangelog() bool {
+	ofKafkaStreams := strings.HasPrefix(k.Name, "topic "+k.Run.Group+"-") && strings.HasSuffix(k.Name, "-changelog")
+	ofQuixStreams := strings.HasPrefix(k.Name, "topic changelog__"+k.Run.Group+"--")
+	return ofKafkaStreams || ofQuixStreams
+}
+
+func (k *Sink) isControlTopic() bool {
+	topic, isTopic := strings.CutPrefix(k.Name, "topic ")
+	return isTopic && slices.Contains(k.Run.controlTopics, topic)
+}
+
+// holdsPosition reports whether a program without commits seems to note there how far it has come.
+func (k *Sink) holdsPosition() bool {
+	isJudgedAtRest := k.Run.Rest > 0
+	return isJudgedAtRest && !k.IDs && PositionName.MatchString(k.Name)
+}
+
+func (k *Sink) mayHoldDeadLetters() bool {
+	isTableOfFailures := k.InDatabase() && FailuresName.MatchString(k.Name)
+	return k.Is("topic") || strings.HasPrefix(k.Name, model.ObjectStore) || isTableOfFailures
+}
+
+// isNamedLikeLog reports whether only a guess says that the sink holds results, and its name says otherwise.
+func (k *Sink) isNamedLikeLog() bool {
+	isResultByGuess := !k.Run.Plain && k.Role == Results && !k.Stated.Results()
+	return isResultByGuess && !k.Stored && ReportName.MatchString(k.Name)
 }
 
 // Guessed reports whether the sink has a role only by a guess that must not excuse anything in silence.
@@ -90,13 +127,13 @@ func (run *Run) findSinks() {
 		}
 	}
 	run.byName = make(map[string]*Sink)
-	run.Sinks = list.Map(list.Set(list.Keys(rows), list.Keys(run.Ref.Sinks), run.Always), func(name string) *Sink { return run.add(name, rows[name]) })
+	names := list.Set(list.Keys(rows), list.Keys(run.Ref.Sinks), run.Always)
+	run.Sinks = list.Map(names, func(name string) *Sink { return run.add(name, rows[name]) })
 	run.Results = list.Filter(run.Sinks, func(k *Sink) bool { return k.Role == Results && k.IDs })
-	logs := list.Filter(run.Sinks, func(k *Sink) bool {
-		return !run.Plain && k.Role == Results && !k.Stored && !k.Stated.Results() && ReportName.MatchString(k.Name)
-	})
+	logs := list.Filter(run.Sinks, (*Sink).isNamedLikeLog)
+	hasOtherResults := list.Any(list.Without(run.Sinks, logs), func(k *Sink) bool { return k.Role == Results && (k.IDs || k.Values) })
 	for _, k := range logs {
-		k.MayBeLog = list.Any(list.Without(run.Sinks, logs), func(other *Sink) bool { return other.Role == Results && (other.IDs || other.Values) })
+		k.MayBeLog = hasOtherResults
 	}
 }
 
@@ -109,9 +146,10 @@ func (run *Run) add(name string, rows []*row) *Sink {
 			k.Least = 1
 		}
 	}
-	k.Latest, run.byName[name] = k.Learnt.Latest || k.Stated.Latest, k
+	k.Latest = k.Learnt.Latest || k.Stated.Latest
 	k.Whole, _, _ = CutState(name)
 	k.Role, k.Guess = k.role()
+	run.byName[name] = k
 	return k
 }
 
@@ -141,12 +179,18 @@ func (k *Sink) InDatabase() bool { return len(k.Rows) > 0 && k.Rows[0].Stored }
 
 // AllOrNothing reports whether a failed request must not write only there. Objects and calls before a transaction are no mistake.
 func (k *Sink) AllOrNothing() bool {
-	return k.Atomic || k.Run.Request != "" && (k.Keeping(observe.Topic, observe.Table) || k.InDatabase())
+	isTopicOrTable := k.Keeping(observe.Topic, observe.Table) || k.InDatabase()
+	inputIsRequests := k.Run.Request != ""
+	return k.Atomic || inputIsRequests && isTopicOrTable
 }
 
 // MayExpire reports whether a deleted row is not lost for certain. It is if the user has said that the sink holds results.
 func (k *Sink) MayExpire() bool {
-	return !k.Run.Plain && k.Role == Results && (k.Stated.Expires || !k.Stated.Results() && !k.Latest)
+	if k.Run.Plain || k.Role != Results {
+		return false
+	}
+	mustKeepRows := k.Stated.Results() || k.Latest
+	return k.Stated.Expires || !mustKeepRows
 }
 
 // Left returns the rows that the sink holds at the end.
@@ -161,8 +205,9 @@ func (k *Sink) Named() bool {
 // strict, data counts as read if an ID was found in it, or in its key.
 func (k *Sink) Unreadable(strict bool) string {
 	for _, r := range k.Rows {
+		showsItsRecord := len(r.Of) > 0 && (r.Err == "" || r.Style == observe.Topic)
 		switch {
-		case r.Replaced, !strict && len(r.Of) > 0 && (r.Err == "" || r.Style == observe.Topic):
+		case r.Replaced, showsItsRecord && !strict:
 		case r.Err != "":
 			return model.Printable(r.Place + " cannot be read: " + r.Err)
 		case r.Opaque && (k.IDs || observe.Data(r.Fields) == nil):

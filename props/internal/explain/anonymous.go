@@ -18,7 +18,7 @@ func lostAnonymous(run *baseline.Run) []Finding {
 		rec := unreadableFirst(s)[0]
 		commits := model.Applied(model.Requests(run.History, "OffsetCommit", "TxnOffsetCommit"))
 		why, seq := lossOf(Subject{Position: rec.Position}, run.Group, commits).whyDue(run, rec.Position)
-		return finding([]int64{rec.Seq, seq}, "%s. %s", shortfall(s, "dead letter"), why)
+		return finding([]int64{rec.Seq, seq}, "%s. %s", shortfall(s, "dead letter"), why).of(list.Map(unreadableFirst(s), positionOf)...).in(s.Sink.Name)
 	})
 }
 

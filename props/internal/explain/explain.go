@@ -31,6 +31,32 @@ type Finding struct {
 	Witness string
 	Seqs    []int64
 	Unless  *Correction
+	About
+}
+
+// About is what a finding is about: see props.About.
+type About struct {
+	Records       []model.Position
+	Sinks, Places []string
+	Field         string
+}
+
+// of adds records to a finding.
+func (f Finding) of(records ...model.Position) Finding {
+	f.Records = append(f.Records, records...)
+	return f
+}
+
+// in adds a sink to a finding, and places in it.
+func (f Finding) in(sink string, places ...string) Finding {
+	f.Sinks, f.Places = append(f.Sinks, sink), append(f.Places, list.Without(places, []string{""})...)
+	return f
+}
+
+// unless adds a correction to a finding. It may be nil.
+func (f Finding) unless(c *Correction) Finding {
+	f.Unless = c
+	return f
 }
 
 // Correction is the statement that corrects a guess: see props.Correction. A statement can hide a bug as well. So a failure offers

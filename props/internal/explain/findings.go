@@ -28,12 +28,15 @@ func Stuck(run *baseline.Run) []Finding {
 		case b.Alert.Err != "":
 			f.Witness = b.Alert.Err
 		case b.Log != nil:
-			f = finding([]int64{run.Audit.Committed(run.Group, run.Topic, b.Log.Partition).Seq, b.Log.Seq}, "%s had committed %s/%d up to @%d of %d%s",
-				run.Group, run.Topic, b.Log.Partition, b.Done, b.End, obstacles(run, b.Log.Position(b.Done)))
+			partition, unusual := fmt.Sprintf("%s/%d", run.Topic, b.Log.Partition), obstacles(run, b.Log.Position(b.Done))
+			f = finding([]int64{run.Audit.Committed(run.Group, run.Topic, b.Log.Partition).Seq, b.Log.Seq}, "%s had committed %s up to @%d of %d%s",
+				run.Group, partition, b.Done, b.End, unusual.Witness).of(unusual.Records...)
+			f.Places = []string{partition}
 		case run.Rest <= 0:
-			f = finding([]int64{b.Record.Seq}, "%s still waited in topic %s", b.Record, b.Record.Waits)
+			f = finding([]int64{b.Record.Seq}, "%s still waited in topic %s", b.Record, b.Record.Waits).of(b.Record.Position).in("topic " + b.Record.Waits)
 		case b.Record != nil:
 			f.Witness += fmt.Sprintf(": %s has %s", b.Record, has(run, b.Record.Lacks))
+			f.About = aboutDiff(run, b.Record.Position, b.Record.Lacks)
 		case run.Request != "":
 			f.Witness += ": it had taken " + Plural(b.Taken, "request")
 		}
@@ -42,12 +45,13 @@ func Stuck(run *baseline.Run) []Finding {
 				exit = fmt.Sprintf("; %s ended at %s: %s", e.Proc, clock(e.At), e.Err)
 			}
 		}
-		return finding(append(f.Seqs, b.Alert.Seq), "%s after faults had ended, %s%s", b.Alert.Note, f.Witness, exit)
+		f.Witness, f.Seqs = fmt.Sprintf("%s after faults had ended, %s%s", b.Alert.Note, f.Witness, exit), append(f.Seqs, b.Alert.Seq)
+		return f
 	})
 }
 
 // obstacles names the unusual records of a partition from an offset on, the first of each kind.
-func obstacles(run *baseline.Run, from model.Position) string {
+func obstacles(run *baseline.Run, from model.Position) (f Finding) {
 	var all []string
 	left := map[string]string{
 		model.InputTombstones: "a tombstone", model.InputUnreadable: "an unreadable record", model.InputLarge: "a large record",
@@ -62,17 +66,20 @@ func obstacles(run *baseline.Run, from model.Position) string {
 		}
 		if e.Partition == from.Partition && e.Record.Offset >= from.Offset && left[kind] != "" {
 			all, left[kind] = append(all, e.Position().String()+" is "+left[kind]), ""
+			f = f.of(e.Position())
 		}
 	}
-	if all == nil {
-		return ""
+	if all != nil {
+		f.Witness = "; " + List(all)
 	}
-	return "; " + List(all)
+	return f
 }
 
 // Left describes the rows in sinks that must be empty.
 func Left(run *baseline.Run) []Finding {
-	return list.Map(excuse.Left(run), func(r *row) Finding { return finding([]int64{r.Since}, "%s is left in %s", r.Place, r.Sink) })
+	return list.Map(excuse.Left(run), func(r *row) Finding {
+		return finding([]int64{r.Since}, "%s is left in %s", r.Place, r.Sink).of(list.Map(r.Of, positionOf)...).in(r.Sink, r.Place)
+	})
 }
 
 // Aborted describes the records of aborted transactions that the program has processed.
@@ -83,9 +90,10 @@ func Aborted(run *baseline.Run) []Finding {
 			why = "The program fetched it with isolation.level=read_uncommitted: set read_committed"
 		}
 		if a.Row == nil {
-			return finding([]int64{a.Record.Seq, a.Fetch}, "%s is of an aborted transaction. %s", a.Record, why)
+			return finding([]int64{a.Record.Seq, a.Fetch}, "%s is of an aborted transaction. %s", a.Record, why).of(a.Record.Position)
 		}
-		return finding([]int64{a.Record.Seq, a.Fetch, a.Row.Since}, "%s is of an aborted transaction, and has an effect in %s. %s", a.Record, a.Row.Sink, why)
+		return finding([]int64{a.Record.Seq, a.Fetch, a.Row.Since}, "%s is of an aborted transaction, and has an effect in %s. %s", a.Record, a.Row.Sink, why).
+			of(a.Record.Position).in(a.Row.Sink)
 	})
 }
 
@@ -93,19 +101,21 @@ func Aborted(run *baseline.Run) []Finding {
 func Reordered(run *baseline.Run) []Finding {
 	swapped := func(c *baseline.Comparison) bool { return c.Overwritten || c.Missing == nil && c.Swapped }
 	return slices.Concat(lateEvents(run, swapped), list.Map(diff.Reordered(run), func(e diff.Late) Finding {
-		return finding([]int64{e.Seq, e.Record.Seq, e.Later.Seq}, "%s has its effect (%s) after %s, and both have key %s", e.Record, e.Place, e.Later, e.Record.Key)
+		return finding([]int64{e.Seq, e.Record.Seq, e.Later.Seq}, "%s has its effect (%s) after %s, and both have key %s", e.Record, e.Place, e.Later, e.Record.Key).
+			of(e.Record.Position, e.Later.Position).in(e.Sink, e.Place)
 	}), list.Map(diff.Moved(run), moved))
 }
 
 func moved(e diff.Late) Finding {
 	return finding([]int64{e.Seq, e.Later.Seq, e.Record.Seq}, "%s has its effect (%s) in another partition than %s, so a reader may get them in any order. Both have key %s",
-		e.Later, e.Place, e.Record, e.Record.Key)
+		e.Later, e.Place, e.Record, e.Record.Key).of(e.Later.Position, e.Record.Position).in(e.Sink, e.Place)
 }
 
 // Stale describes the keys and entities whose last effect is not that of their last record.
 func Stale(run *baseline.Run) []Finding {
 	last := func(e diff.Late, seq int64, is string) Finding {
-		return finding([]int64{seq, e.Record.Seq, e.Later.Seq}, "the last effect of key %s (%s) is %s %s, but %s came later", e.Record.Key, e.Place, is, e.Record, e.Later)
+		return finding([]int64{seq, e.Record.Seq, e.Later.Seq}, "the last effect of key %s (%s) is %s %s, but %s came later", e.Record.Key, e.Place, is, e.Record, e.Later).
+			of(e.Record.Position, e.Later.Position).in(e.Sink, e.Place)
 	}
 	return slices.Concat(
 		list.Map(diff.StaleDeletes(run), func(e diff.Late) Finding { return last(e, e.ClearedAt(), "the delete for") }),
@@ -118,10 +128,10 @@ func Stale(run *baseline.Run) []Finding {
 func outdated(o *diff.Outdated) Finding {
 	if o.Row == nil {
 		return finding([]int64{o.Last.Seq, o.Old.Seq}, "%s has no effect on %s in %s, so its entity ends with the value of the earlier %s",
-			o.Last, o.Field, o.Sink, o.Old)
+			o.Last, o.Field, o.Sink, o.Old).of(o.Last.Position, o.Old.Position).in(o.Sink.Name)
 	}
 	return finding([]int64{o.Last.Seq, o.Old.Seq, o.Row.Since}, "%s has no effect in %s, so key %s ends with the earlier %s (%s)",
-		o.Last, o.Sink, o.Last.Key, o.Old, o.Row.Place)
+		o.Last, o.Sink, o.Last.Key, o.Old, o.Row.Place).of(o.Last.Position, o.Old.Position).in(o.Sink.Name, o.Row.Place)
 }
 
 // Overwritten describes the entities whose row ends with the value of an earlier event, because a later one came first.
@@ -136,14 +146,15 @@ func lateEvents(run *baseline.Run, such func(*baseline.Comparison) bool) []Findi
 	return list.Map(list.Filter(diff.LateEvents(run, such), func(d *diff.Diff) bool { return !d.Sink.Ruled() }), func(d *diff.Diff) Finding {
 		c, late, later := d.Change, d.Record.Event(d.Change.Late.Event), d.Record.Event(d.Change.Overtaker.Event)
 		return finding([]int64{late.Seq, later.Seq, c.Late.Seq}, "%s %s has an effect after the later %s: in %s, %s is %s; if events come one by one, it is %s",
-			late, whichEvent(d.Record, late), later, d.Sink, c.Field, inTurn(c.Got), inTurn(c.Want))
+			late, whichEvent(d.Record, late), later, d.Sink, c.Field, inTurn(c.Got), inTurn(c.Want)).of(late.Position, later.Position).in(d.Sink.Name)
 	})
 }
 
 // Resent describes the events whose second copy has had an effect.
 func Resent(run *baseline.Run) (all []Finding) {
 	add := func(rec *observe.Record, r *row, unless *Correction, did string) {
-		all = append(all, Finding{fmt.Sprintf("%s and %s are one event, and it %s", rec, rec.Resent, did), []int64{rec.Seq, rec.Resent.Seq, r.Since}, unless})
+		f := finding([]int64{rec.Seq, rec.Resent.Seq, r.Since}, "%s and %s are one event, and it %s", rec, rec.Resent, did)
+		all = append(all, f.of(rec.Position, rec.Resent.Position).in(r.Sink, r.Place).unless(unless))
 	}
 	twice, over := diff.Resent(run)
 	for _, d := range twice {
@@ -160,17 +171,29 @@ func WrongValues(run *baseline.Run, kind string) (all []Finding) {
 	if !excuse.Compares(run) {
 		return nil
 	}
-	once := ""
+	var once Finding
 	if rec := list.Find(run.Records, func(rec *observe.Record) bool { return rec.Resent != nil }); rec != nil && run.PerEvent {
-		once = fmt.Sprintf(", if each event comes once. Here %s came again as %s", rec, rec.Resent)
+		once = finding(nil, ", if each event comes once. Here %s came again as %s", rec, rec.Resent).of(rec.Position)
 	}
 	for _, k := range slices.DeleteFunc(slices.Clone(run.Sinks), (*sink).LeadsOn) {
 		for _, v := range excuse.WrongValues(k, kind) {
-			all = append(all, Finding{value(v) + once, v.Seqs, unlessVarying(k, v.Field)})
+			f := wrongValue(v).of(once.Records...).unless(unlessVarying(k, v.Field))
+			f.Witness += once.Witness
+			all = append(all, f)
 		}
 	}
 	return all
 }
+
+func wrongValue(v diff.Value) Finding {
+	f := Finding{Witness: value(v), Seqs: v.Seqs, About: About{Field: v.Field}}
+	if v.Record != nil {
+		return f.of(v.Record.Position).in(v.Sink.Name, v.Row.Place)
+	}
+	return f.in(v.Sink.Name, v.Cell)
+}
+
+func positionOf(rec *observe.Record) model.Position { return rec.Position }
 
 // value says how a value differs.
 func value(v diff.Value) string {

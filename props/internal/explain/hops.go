@@ -93,7 +93,9 @@ func writtenBy(run *baseline.Run, s step, rows []*row) int {
 // missing describes a record that has got somewhere, and that a hop has not written to any of some sinks.
 func missing(v *verdict, kind, got, hop string, sinks ...string) Deed {
 	s := SubjectOf(v)
-	return Deed{Step: step{Hop: hop, Sink: sinks[0]}, Kind: kind, ID: v.ID, Finding: finding([]int64{s.seq}, "%s has %s %s, and is missing in %s", s.name(), got, hop, List(sinks))}
+	f := finding([]int64{s.seq}, "%s has %s %s, and is missing in %s", s.name(), got, hop, List(sinks)).of(s.Position)
+	f.Sinks = sinks
+	return Deed{Step: step{Hop: hop, Sink: sinks[0]}, Kind: kind, ID: v.ID, Finding: f}
 }
 
 // losses names the hops at which a record has ended.
@@ -151,12 +153,12 @@ func lossesAtBranches(v *verdict) (all []Deed) {
 
 func lostInPipeline(v *verdict, optional *Correction) Finding {
 	s := SubjectOf(v)
-	witness := s.name() + " has " + s.lacks
+	witness, about := s.name()+" has "+s.lacks, s.about
 	if deeds := losses(v); deeds != nil {
-		witness = deeds[0].Witness
+		witness, about = deeds[0].Witness, deeds[0].About
 	}
 	witness += fmt.Sprintf(", after %v of rest", v.Run.Rest)
-	return Finding{witness, []int64{s.seq, s.Overwritten}, cmp.Or(unlessLost(v), optional)}
+	return Finding{witness, []int64{s.seq, s.Overwritten}, cmp.Or(unlessLost(v), optional), about}
 }
 
 // repetitions says of each hop whether it has repeated a record, or has got it twice.
@@ -166,7 +168,7 @@ func repetitions(v *verdict, compares bool) (all []Deed) {
 		return list.Find(slices.Concat(v.Repeats, v.UnderWay), func(d *diff.Diff) bool { return writtenBy(v.Run, s, d.Rows) >= min(len(p.Writers(s.Sink)), 2) })
 	}
 	for _, s := range p.Steps {
-		deed := Deed{Step: s, Kind: absorbs, ID: v.ID, Finding: Finding{Seqs: []int64{subject.seq}}}
+		deed := Deed{Step: s, Kind: absorbs, ID: v.ID, Finding: Finding{Seqs: []int64{subject.seq}}.of(subject.Position).in(s.Sink)}
 		copies, counted := 1, v.Resent == nil // the most that the hop can have got. Only a topic shows all of them
 		for _, from := range list.Filter(feeding(p, s), func(from step) bool { return repeatOf(from) != nil }) {
 			deed.From, counted = from.Hop, counted && v.Run.Sink(from.Sink).Is("topic")
@@ -210,7 +212,7 @@ func withTotals(run *baseline.Run, all []Deed) []Deed {
 			continue
 		}
 		for _, v := range excuse.WrongValues(run.Sink(s.Sink), excuse.Totals) {
-			deed := Deed{Step: s, Kind: excuse.Totals, Finding: Finding{Witness: value(v), Seqs: v.Seqs}}
+			deed := Deed{Step: s, Kind: excuse.Totals, Finding: wrongValue(v)}
 			if deed.From = list.Find(all, func(d Deed) bool { return d.Hop == s.Hop && d.From != "" }).From; deed.From != "" {
 				deed.Kind = passesOn
 			}

@@ -68,6 +68,30 @@ func lacks(run *baseline.Run, d *diff.Diff) string {
 	return "no effect anywhere"
 }
 
+// aboutDiff returns as data what [has] names. d may be nil.
+func aboutDiff(run *baseline.Run, at model.Position, d *diff.Diff) About {
+	about := About{Records: []model.Position{at}}
+	names := func(sinks []*sink) []string { return list.Map(sinks, (*sink).String) }
+	switch {
+	case d == nil:
+	case d.Kind == diff.Partial:
+		about.Sinks = names([]*sink{d.Sinks[0], d.Having[0]})
+	case d.Kind == diff.Both:
+		about.Sinks = []string{d.Sink.Name, d.Rows[0].Sink}
+	case d.Kind != diff.Lacks:
+		about.Sinks = []string{d.Sink.Name}
+	case d.Removed != nil:
+		about.Sinks, about.Places = []string{d.Removed.Sink}, []string{d.Removed.Place}
+	case !d.Nothing && !d.NoLetter:
+		return aboutDiff(run, at, d.First)
+	case d.Sinks == nil:
+		about.Sinks = names(run.StatedResults())
+	default:
+		about.Sinks = names(d.Sinks)
+	}
+	return about
+}
+
 // Subject is what a sentence about a record names. For a lost entity that is one of its events, and for a sequence one of its requests.
 type Subject struct {
 	model.Position
@@ -77,12 +101,13 @@ type Subject struct {
 	seq      int64
 	response *model.Event
 	lacks    string
+	about    About
 }
 
 // SubjectOf returns that of a record.
 func SubjectOf(v *verdict) Subject {
 	s := Subject{Position: v.Position, seq: v.Seq, response: v.Response}
-	if v.Lacks == nil {
+	if s.about = aboutDiff(v.Run, v.Position, v.Lacks); v.Lacks == nil {
 		return s
 	}
 	if s.lacks = has(v.Run, v.Lacks); v.Lacks.Removed != nil {
@@ -97,12 +122,14 @@ func SubjectOf(v *verdict) Subject {
 	case n > 1:
 		event := v.Event(v.FirstLackingEvent(v.Lacks.Sinks))
 		s.Position, s.seq, s.lacks = event.Position, event.Seq, s.lacks+" "+whichEvent(v.Record, event)
+		s.about.Records[0] = event.Position
 	}
 	if state := v.Run.Parked(v.Record); v.Lost && state != "" && !v.Rejected() {
 		if s.Parked = state; v.Run.Sink(state).Rows != nil { // its row only seems to be missing
 			s.lacks = "no result"
 		}
 		s.lacks += ", and a row in " + state + ", although no server has refused it for good"
+		s.about.Sinks = append(s.about.Sinks, state)
 	}
 	return s
 }
@@ -118,9 +145,9 @@ func (s *Subject) nameRequest(v *verdict) {
 		switch sinks := list.Filter(v.Lacks.Sinks, func(k *sink) bool { return k.FirstLacking(v.Record) == nth }); {
 		case sinks == nil, s.Overwritten != 0:
 		case list.Any(sinks, func(k *sink) bool { return k.Count(v.Record) > k.Stage(nth-1).Most }):
-			s.lacks = "too few effects in " + List(sinks)
+			s.lacks, s.about.Sinks = "too few effects in "+List(sinks), list.Map(sinks, (*sink).String)
 		default:
-			s.lacks = "no effect in " + List(sinks)
+			s.lacks, s.about.Sinks = "no effect in "+List(sinks), list.Map(sinks, (*sink).String)
 		}
 	}
 	x := v.Sequence[max(nth, 1)-1]
@@ -182,6 +209,8 @@ func (l loss) describe(run *baseline.Run, all []*verdict, optional *Correction) 
 	for _, s := range list.Map(all, SubjectOf) {
 		offsets, f.Seqs = append(offsets, s.Offset), append(f.Seqs, s.seq, s.Overwritten)
 	}
+	// A flood can lose thousands of records. The first one stands for all.
+	f.About = slices.MinFunc(list.Map(all, SubjectOf), func(a, b Subject) int { return cmp.Compare(a.Offset, b.Offset) }).about
 	why, seq := l.whyDue(run, SubjectOf(all[0]).Position)
 	verb, partner := map[bool]string{true: "has", false: "have"}[len(all) == 1], apart(run, all[0].ID)
 	if partner == "" {
@@ -245,20 +274,25 @@ func request(v *verdict) Finding {
 		last, did = s.response, "answered "+s.response.Note+" at "+clock(s.response.At)
 	}
 	seqs := append(list.Map(slices.Concat(v.Results, v.Dead), func(r *row) int64 { return r.Since }), s.seq, last.Seq)
-	return Finding{fmt.Sprintf("%s has %s, after %v of rest. %s %s%s", s, s.lacks, v.Run.Rest, last.Proc, did, ending(v.Run, last)), seqs, unlessLost(v)}
+	return Finding{fmt.Sprintf("%s has %s, after %v of rest. %s %s%s", s, s.lacks, v.Run.Rest, last.Proc, did, ending(v.Run, last)), seqs, unlessLost(v), s.about}
 }
 
 // Repeated describes the records with too many rows.
 func Repeated(run *baseline.Run) (all []Finding) {
 	for _, v := range excuse.Records(run) {
 		for _, d := range v.Repeats {
-			s, places := SubjectOf(v), slices.Compact(list.Map(d.Rows, func(r *row) string { return r.Place }))
-			if len(places) == 1 && len(d.Rows) > 1 { // as for two calls in the same millisecond
-				places[0] += ", each time"
-			}
-			seqs := append(list.Map(d.Rows, func(r *row) int64 { return r.Seq }), s.seq)
-			all = append(all, Finding{fmt.Sprintf("%s has %s: %s", s.name(), has(run, d), List(places)), seqs, unlessKeyed(d)})
+			all = append(all, repeat(v, d).unless(unlessKeyed(d)))
 		}
 	}
 	return all
+}
+
+func repeat(v *verdict, d *diff.Diff) Finding {
+	s, places := SubjectOf(v), slices.Compact(list.Map(d.Rows, func(r *row) string { return r.Place }))
+	if len(places) == 1 && len(d.Rows) > 1 { // as for two calls in the same millisecond
+		places[0] += ", each time"
+	}
+	f := finding(append(list.Map(d.Rows, func(r *row) int64 { return r.Seq }), s.seq), "%s has %s: %s", s.name(), has(v.Run, d), List(places))
+	f.About = aboutDiff(v.Run, s.Position, d)
+	return f
 }

@@ -30,64 +30,84 @@ func (run *Run) readTables() (servers []string) {
 func (run *Run) readVersions() {
 	writerOf := model.Writers(run.History)
 	for e := range run.Events {
-		if e.Kind != model.Observe || e.Op != model.RowVersion {
-			continue
+		if e.Kind == model.Observe && e.Op == model.RowVersion {
+			run.replace(address{e.Sink, e.Place}, versionOf(e, writerOf(e)), e.Does == model.Removes, e.Rows...)
 		}
-		r := Row{Style: Resource, Stored: true, Server: e.Sink, Place: e.Place, Seq: e.Seq, Since: e.Seq, Line: e.Sink, Nth: e.Seq}
-		by := writerOf(e)
-		if by != nil {
-			r.Seq, r.Since = by.Seq, by.Took()
-		}
-		if e.Key == model.Lake {
-			r.inLake(by)
-		}
-		if len(e.Rows) > 0 {
-			r.Cell = e.Rows[0].Key
-		}
-		// A key without a variable part is like the path of an object. So many keys such as "balance:alice" can become one sink.
-		if key, ok := strings.CutPrefix(e.Sink, Keys); ok && !strings.Contains(key, "*") {
-			r.Server, r.Path = Keys, key
-		}
-		run.replace(address{e.Sink, e.Place}, r, e.Does == model.Removes, e.Rows...)
 	}
 }
 
-// committed returns when the transaction that wrote a row ended, or when the row was written if it had none.
-func (run *Run) committed(r *Row) int64 {
-	if r.Style == Lake {
+// versionOf returns what the rows of a committed write have in common. writer is the result of the call that has made it, or nil.
+func versionOf(e, writer *model.Event) Row {
+	r := Row{Style: Resource, Stored: true, Server: e.Sink, Place: e.Place, Seq: e.Seq, Since: e.Seq, Line: e.Sink, Nth: e.Seq}
+	if writer != nil {
+		r.Seq, r.Since = writer.Seq, writer.Took()
+	}
+	if e.Key == model.Lake {
+		r.inLake(writer)
+	}
+	if len(e.Rows) > 0 {
+		r.Cell = e.Rows[0].Key
+	}
+	// A key without a variable part is like the path of an object. So many keys such as "balance:alice" can become one sink.
+	key, isInRedis := strings.CutPrefix(e.Sink, Keys)
+	if isFixedKey := isInRedis && !strings.Contains(key, "*"); isFixedKey {
+		r.Server, r.Path = Keys, key
+	}
+	return r
+}
+
+// CommittedAt returns when the transaction that wrote a row in a database ended, or when the row was written if it had none.
+func (run *Run) CommittedAt(r *Row) int64 {
+	if !r.Stored || r.Style == Lake {
 		return r.Since
 	}
-	for seq, by := r.Since+1, run.Event(r.Since).Incarnation(); r.Stored && seq <= int64(run.History.Len()); seq++ {
-		switch e := run.Event(seq); {
-		case e.Kind != model.Call || e.Incarnation() != by:
-		case e.Meaning().Does == model.CommitsTx:
+	writer := run.Event(r.Since).Incarnation()
+	for seq := r.Since + 1; seq <= int64(run.History.Len()); seq++ {
+		e := run.Event(seq)
+		if isCallOfWriter := e.Kind == model.Call && e.Incarnation() == writer; !isCallOfWriter {
+			continue
+		}
+		switch e.Meaning().Does {
+		case model.CommitsTx:
 			return e.Seq
-		case e.Meaning().Does == model.BeginsTx:
+		case model.BeginsTx:
 			return r.Since
 		}
 	}
 	return r.Since
 }
 
+// turn says when a run has processed a record.
+type turn struct {
+	rank             int
+	began, committed int64
+	hasWrite         bool // if not, both times are those of its first fetch
+}
+
+func (run *Run) turnOf(rec *Record) turn {
+	rows := rec.Rows
+	if stored := list.Filter(rows, func(r *Row) bool { return r.Stored }); stored != nil {
+		rows = stored // a relay may produce the others much later
+	}
+	if len(rows) > 0 {
+		first := slices.MinFunc(rows, Earlier)
+		return turn{rank: rec.Rank, began: first.Since, committed: run.CommittedAt(first), hasWrite: true}
+	}
+	got := rec.Seq
+	if fetches := rec.Fetches(); len(fetches) > 0 {
+		got = fetches[0].Response.Seq
+	}
+	return turn{rank: rec.Rank, began: got, committed: got}
+}
+
 // Orders returns the ranks of the records by first write, and by commit: see props.Delivery.Orders.
 func (run *Run) Orders() (orders [][]int, known bool) {
-	first, last := make([]int64, len(run.Records)), make([]int64, len(run.Records))
-	for _, rec := range run.Records {
-		rows := rec.Rows
-		if stored := list.Filter(rows, func(r *Row) bool { return r.Stored }); stored != nil {
-			rows = stored // a relay may produce the others much later
-		}
-		if first[rec.Rank] = rec.Seq; len(rows) > 0 {
-			r := slices.MinFunc(rows, Earlier)
-			first[rec.Rank], last[rec.Rank] = r.Since, run.committed(r)
-		} else if fetches := rec.Fetches(); len(fetches) > 0 {
-			first[rec.Rank] = fetches[0].Response.Seq
-		}
+	turns := list.Map(run.Records, run.turnOf)
+	byFirstWrite := func(a, b turn) int { return cmp.Or(cmp.Compare(a.began, b.began), a.rank-b.rank) }
+	byCommit := func(a, b turn) int { return cmp.Or(cmp.Compare(a.committed, b.committed), byFirstWrite(a, b)) }
+	for _, order := range []func(a, b turn) int{byFirstWrite, byCommit} {
+		slices.SortFunc(turns, order)
+		orders = append(orders, list.Map(turns, func(t turn) int { return t.rank }))
 	}
-	for _, by := range [][]int64{first, last} {
-		orders = append(orders, slices.SortedFunc(slices.Values(list.Map(run.Records, func(rec *Record) int { return rec.Rank })), func(a, b int) int {
-			return cmp.Or(cmp.Compare(cmp.Or(by[a], first[a]), cmp.Or(by[b], first[b])), cmp.Compare(first[a], first[b]), a-b)
-		}))
-	}
-	return slices.CompactFunc(orders, slices.Equal), !slices.Contains(last, 0)
+	return slices.CompactFunc(orders, slices.Equal), list.All(turns, func(t turn) bool { return t.hasWrite })
 }

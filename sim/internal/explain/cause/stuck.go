@@ -21,7 +21,7 @@ func StuckFirst(h *model.History, all []props.Broken) []props.Broken {
 	}
 	c := trace.Open(h, all[0])
 	for i := 0; c != nil && i < len(all); i++ {
-		if c.Broken = all[i]; c.NamesPartitionOf(c.Record) {
+		if c.SetBroken(all[i]); c.NamesPartitionOf(c.Record) {
 			return slices.Concat(all[i:i+1], all[:i], all[i+1:])
 		}
 	}

@@ -2,13 +2,13 @@ package draw
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/explain/trace"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
@@ -83,8 +83,8 @@ func (p Page) Picture() Picture {
 // more.
 func (p Page) needsEffect(all []*Strip, c *Cell) bool {
 	at := model.Position{Topic: c.strip.Topic, Partition: c.strip.Partition, Offset: c.Offset}
-	named := regexp.MustCompile(regexp.QuoteMeta(at.String()) + `\b`)
-	if slices.ContainsFunc(p.Broken, func(b props.Broken) bool { return named.MatchString(b.Witness) }) {
+	words := func() trace.Vocabulary { return trace.Vocabulary{Records: map[string]model.Position{at.String(): at}} }
+	if slices.ContainsFunc(p.Broken, func(b props.Broken) bool { return slices.Contains(trace.About(b, words).Records, at) }) {
 		return true
 	}
 	for _, s := range all {

@@ -2,7 +2,6 @@ package trace
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -36,7 +35,7 @@ func Open(h *model.History, broken props.Broken, others ...*model.History) *Case
 	if !ok {
 		return nil
 	}
-	c := &Case{Broken: broken, Run: Of(h, hop)}
+	c := &Case{Run: Of(h, hop)}
 	for _, other := range others {
 		if other == nil || other == h {
 			continue
@@ -47,6 +46,7 @@ func Open(h *model.History, broken props.Broken, others ...*model.History) *Case
 			c.Calm = append(c.Calm, run)
 		}
 	}
+	c.SetBroken(broken)
 	one := c.subject()
 	if one == nil {
 		return nil
@@ -187,21 +187,6 @@ func beyond(all, others Steps) Steps {
 
 func (c *Case) namedFirst(all Steps) Steps {
 	return append(all.Where(c.Names), all.Where(func(s *Step) bool { return !c.Names(s) })...)
-}
-
-// Names reports whether the failure names the row or the sink that a step writes to.
-func (c *Case) Names(s *Step) bool {
-	sinks := []string{s.Meaning().Sink}
-	if s.Part != nil {
-		sinks = []string{"topic " + s.Part.Topic, fmt.Sprintf("%s/%d", s.Part.Topic, s.Part.Partition)}
-	}
-	if s.CommitsTable() {
-		sinks = []string{s.Lake.Table}
-	}
-	for _, change := range s.Changes {
-		sinks = append(sinks, change.Sink)
-	}
-	return slices.Contains(s.Places(), c.Row) || slices.ContainsFunc(sinks, func(sink string) bool { return Mention(c.Broken.Witness, sink) >= 0 })
 }
 
 // Upsets returns what happened to the process of a step, after it.

@@ -68,14 +68,15 @@ func (s *Step) RemovesRowOf(one *Record) bool {
 func (c *Case) BrokenFile() Steps {
 	for i := range c.Run.History.Events() {
 		broken := &c.Run.History.Events()[i]
-		if broken.Op != model.BrokenTable || Mention(c.Broken.Witness, broken.Sink) < 0 {
+		isNamed := slices.Contains(c.Broken.Seqs, broken.Seq)
+		if broken.Op != model.BrokenTable || !isNamed && !c.namesSink(broken.Sink) {
 			continue
 		}
 		writes := c.Run.Steps.Where(func(s *Step) bool {
 			return s.Lake != nil && s.Key == broken.Key && s.Meaning().Does != model.Reads && s.Applied()
 		})
 		hidesRecord := func(s *Step) bool { return s.Lake.File != model.DataFile || s.Concerns(c.Record) }
-		if slices.Contains(c.Broken.Seqs, broken.Seq) || c.Is(props.KindLost) && slices.ContainsFunc(writes, hidesRecord) {
+		if isNamed || c.Is(props.KindLost) && slices.ContainsFunc(writes, hidesRecord) {
 			return writes
 		}
 	}

@@ -1,106 +1,106 @@
 package trace
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 )
 
-// subject returns the record that shows a failure best, or nil. It reads the witness as a person would, so it also works
-// for the rules and properties of users.
-func (c *Case) subject() *Record {
-	if c.Is(props.KindBrokenTable) {
+// subject returns the record that shows a failure best, or nil.
+func (c *Case) subject() (one *Record) {
+	named := c.named()
+	switch {
+	case c.Is(props.KindBrokenTable):
 		return c.ofBrokenFile()
-	}
-	named := c.mentioned()
-	// The witness of a stuck group lists its unusual records, whichever of them is to blame.
-	if c.Stuck() && (len(named) == 0 || (named[0].Class != "" || c.Run.rightlySkipped(named[0])) && c.Run.Hop.Pipeline == nil) {
-		return c.firstStuck()
-	}
-	if c.OfState() {
-		one, row := c.suspect(named)
-		c.Row = row
+	case c.Stuck():
+		return c.stuckAt(cmp.Or(cmp.Or(named...), c.Run.inLastError()))
+	case c.OfState():
+		one, c.Row = c.suspect(named)
 		return one
-	}
-	if len(named) == 0 {
-		return nil
-	}
-	if c.Is(props.KindStale, props.KindReordered) {
+	case c.Is(props.KindStale, props.KindReordered) && len(named) > 0:
 		c.Others = named[1:]
 	}
-	return named[0]
+	return cmp.Or(named...)
 }
 
-// mentioned returns the records whose position or ID the witness has, in its order.
-func (c *Case) mentioned() []*Record {
-	at := make(map[*Record]int)
-	for _, one := range c.Run.Records {
-		if at[one] = Mention(c.Broken.Witness, one.Position.String()); at[one] < 0 {
-			at[one] = Mention(c.Broken.Witness, one.OwnID())
-		}
+// inLastError returns the first record that the program has named when it last ended with an error, or nil.
+func (r *Run) inLastError() *Record {
+	exit := r.LastEvent(func(e *model.Event) bool { return e.Kind == model.Exit && e.Err != "" })
+	if exit == nil {
+		return nil
 	}
-	named := only(c.Run.Records, func(one *Record) bool { return at[one] >= 0 })
-	slices.SortStableFunc(named, func(a, b *Record) int { return at[a] - at[b] })
+	return r.at[cmp.Or(mentioned(exit.Err, r.recordNames())...)]
+}
+
+// stuckAt returns the record at which the program is stuck. named may be nil.
+func (c *Case) stuckAt(named *Record) *Record {
+	if named == nil {
+		return c.firstStuck()
+	}
+	// The finding of a stuck group lists its unusual records, whichever of them is to blame.
+	isUnusual := named.Class != "" || c.Run.rightlySkipped(named)
+	if isUnusual && c.Run.Hop.Pipeline == nil {
+		return c.firstStuck()
+	}
 	return named
 }
 
 // firstStuck returns the unfinished record that has met the first error, or else the first one without a write.
 func (c *Case) firstStuck() *Record {
-	left := only(c.Run.Records, func(one *Record) bool {
-		done := one.Steps.Where((*Step).Commits).Last()
-		return done == nil || len(one.Steps.In(Delivery).After(done)) > 0
-	})
+	left := only(c.Run.Records, (*Record).awaitsCommit)
 	left = prefer(left, func(one *Record) bool { return !c.Run.rightlySkipped(one) })
-	left = prefer(left, func(one *Record) bool { return one.Done() == nil || len(one.Unresolved()) > 0 })
-	left = prefer(left, func(one *Record) bool { return c.NamesPartitionOf(one) && len(one.Unresolved()) > 0 })
+	left = prefer(left, func(one *Record) bool { return one.Done() == nil || one.keepsFailing() })
+	left = prefer(left, func(one *Record) bool { return c.NamesPartitionOf(one) && one.keepsFailing() })
 	left = prefer(left, (*Record).failsWithoutFault)
-	var failed *Step
-	var first *Record
-	for _, one := range left {
-		if s := one.Unresolved().First(); s != nil && (failed == nil || s.Seq < failed.Seq) {
-			failed, first = s, one
-		}
+	if failing := only(left, (*Record).keepsFailing); len(failing) > 0 {
+		return slices.MinFunc(failing, func(a, b *Record) int { return cmp.Compare(a.Unresolved()[0].Seq, b.Unresolved()[0].Seq) })
 	}
-	got := only(left, func(one *Record) bool { return len(one.Steps) > 0 })
-	unwritten := only(got, func(one *Record) bool { return len(one.Steps.In(Write)) == 0 })
+	delivered := only(left, func(one *Record) bool { return len(one.Steps) > 0 })
+	unwritten := only(delivered, func(one *Record) bool { return len(one.Steps.In(Write)) == 0 })
 	unusual := only(unwritten, func(one *Record) bool { return one.Class != "" })
-	again := only(got, func(one *Record) bool { return len(one.Steps.In(Commit)) > 0 }) // its commit is refused
-	for _, some := range [][]*Record{{first}, unusual, again, unwritten, got, left} {
-		if some = only(some, func(one *Record) bool { return one != nil }); len(some) > 0 {
+	committedInVain := only(delivered, func(one *Record) bool { return len(one.Steps.In(Commit)) > 0 })
+	for _, some := range [][]*Record{unusual, committedInVain, unwritten, delivered, left} {
+		if len(some) > 0 {
 			return prefer(some, c.NamesPartitionOf)[0]
 		}
 	}
 	return nil
 }
 
+// awaitsCommit reports whether no commit has passed the record since its last delivery.
+func (r *Record) awaitsCommit() bool {
+	done := r.Steps.Where((*Step).Commits).Last()
+	return done == nil || len(r.Steps.In(Delivery).After(done)) > 0
+}
+
+func (r *Record) keepsFailing() bool { return len(r.Unresolved()) > 0 }
+
 // failsWithoutFault reports whether a server itself keeps refusing the record. A fault may only have led to that, at another record.
 func (r *Record) failsWithoutFault() bool {
 	const often = 3
-	return len(r.Unresolved().Where(func(s *Step) bool { return s.Outcome != model.NotDone && s.Refusal() != "" })) >= often
+	isRefusedByServer := func(s *Step) bool { return s.Outcome != model.NotDone && s.Refusal() != "" }
+	return len(r.Unresolved().Where(isRefusedByServer)) >= often
 }
 
 // rightlySkipped reports whether a record is of an aborted transaction, and the program has left it out and written a later one.
 func (r *Run) rightlySkipped(one *Record) bool {
-	log := r.Audit.Log(one.Topic, one.Partition)
-	if log == nil || log.At(one.Offset) == nil || slices.ContainsFunc(one.Steps, (*Step).Works) {
-		return false
+	isLaterAndWritten := func(other *Record) bool {
+		isLater := other.Topic == one.Topic && other.Partition == one.Partition && other.Offset > one.Offset
+		return isLater && slices.ContainsFunc(other.Steps, (*Step).Effective)
 	}
-	for committed := range log.Committed() {
-		if committed.Offset == one.Offset {
-			return false
-		}
-	}
-	return slices.ContainsFunc(r.Records, func(later *Record) bool {
-		return later.Topic == one.Topic && later.Partition == one.Partition && later.Offset > one.Offset && slices.ContainsFunc(later.Steps, (*Step).Effective)
-	})
+	isLeftOut := !slices.ContainsFunc(one.Steps, (*Step).Works)
+	return isLeftOut && r.isUncommitted(one) && slices.ContainsFunc(r.Records, isLaterAndWritten)
 }
 
-// NamesPartitionOf reports whether the failure names the partition of a record.
-func (c *Case) NamesPartitionOf(one *Record) bool {
-	return Mention(c.Broken.Witness, fmt.Sprintf("%s/%d", one.Topic, one.Partition)) >= 0
+// isUncommitted reports whether the log has the record at the end, but not for a reader of committed records.
+func (r *Run) isUncommitted(one *Record) bool {
+	log := r.Audit.Log(one.Topic, one.Partition)
+	if log == nil || log.At(one.Offset) == nil {
+		return false
+	}
+	return !slices.ContainsFunc(slices.Collect(log.Committed()), func(committed *model.Record) bool { return committed.Offset == one.Offset })
 }
 
 // Unresolved returns the steps of a record that have failed, and never succeed later. A chore is settled by any later write.
@@ -114,61 +114,59 @@ func (r *Record) Unresolved() Steps {
 		}
 	}
 	return r.Steps.Where(func(s *Step) bool {
-		return s.Failed() && s.Seq > settled[s.Shape] && (s.Role != Chore || s.Seq > wrote)
+		succeedsLater := s.Seq <= settled[s.Shape]
+		isSettledChore := s.Role == Chore && s.Seq <= wrote
+		return s.Failed() && !succeedsLater && !isSettledChore
 	})
 }
 
-// suspect returns the record that has most likely made a value wrong: its writes differ from those without faults, and
-// the witness has its ID, its key or its row. It also returns that row, or "".
+// suspect returns the record that has most likely made a value wrong, and its row that the failure names, or "".
 func (c *Case) suspect(named []*Record) (best *Record, itsRow string) {
 	most := 0
 	for _, one := range c.Run.Records {
-		about := c.about(one)
-		odd := slices.Concat(about.Missing(), about.Extra())
-		row := c.rowIn(slices.Concat(odd, one.Steps, about.Usual.Steps))
-		if !about.Same {
-			row = c.rowIn(one.Steps)
-		}
-		related := slices.Contains(named, one) || row != "" || len(one.Key) > 2 && Mention(c.Broken.Witness, one.Key) >= 0
-		troubled := len(one.Steps.In(Delivery)) != 1 || slices.ContainsFunc(one.Steps, (*Step).Failed)
-		score := 0
-		for _, sign := range []bool{c.rowIn(odd) != "", len(odd) > 0, related, len(about.Missing()) > 0, len(one.Unresolved()) > 0, troubled, slices.Contains(named, one)} {
-			if score *= 2; sign {
-				score++
-			}
-		}
-		if score > most {
+		if score, row := c.about(one).suspicion(slices.Contains(named, one)); score > most {
 			best, most, itsRow = one, score, row
 		}
 	}
 	return best, itsRow
 }
 
-// rowIn returns the first place of some steps whose key the witness has, or "".
-func (c *Case) rowIn(steps Steps) string {
-	witness, _, _ := strings.Cut(c.Broken.Witness, "; ") // the first bad row
-	for _, s := range steps {
-		for _, place := range s.Places() {
-			key, _, _ := strings.Cut(place, " in database ") // of Redis
-			key = key[strings.LastIndex(key, " ")+1:]
-			_, value, _ := strings.Cut(key, "=")
-			// A short value, such as that of id=3, can be any number in the witness.
-			if Mention(witness, key) >= 0 || len(value) > 3 && Mention(witness, value) >= 0 {
-				return place
-			}
+// suspicion returns a number that grows with the signs that the record of the case has made a value wrong. It also returns its row.
+func (c *Case) suspicion(isNamed bool) (score int, row string) {
+	const shortKey = 2
+	odd := slices.Concat(c.Missing(), c.Extra())
+	row = c.rowIn(c.Steps)
+	if c.Same {
+		row = c.rowIn(slices.Concat(odd, c.Steps, c.Usual.Steps))
+	}
+	var (
+		differsAtRow = c.rowIn(odd) != ""
+		differs      = len(odd) > 0
+		isRelated    = isNamed || row != "" || len(c.Key) > shortKey && c.NamesPlace(c.Key)
+		lacksWrite   = len(c.Missing()) > 0
+		hadTrouble   = len(c.Steps.In(Delivery)) != 1 || slices.ContainsFunc(c.Steps, (*Step).Failed)
+	)
+	// Each sign outweighs all later ones.
+	for _, sign := range []bool{differsAtRow, differs, isRelated, lacksWrite, c.keepsFailing(), hadTrouble, isNamed} {
+		score *= 2
+		if sign {
+			score++
 		}
 	}
-	return ""
+	return score, row
 }
 
 // Holds returns the fields at a place when the run has ended. They are nil if nothing is there, or if they are not known.
 func (r *Run) Holds(place string) (fields map[string]string) {
 	last := r.LastEvent(func(e *model.Event) bool {
-		return e.Kind == model.Observe && (e.Sink+" "+e.Place == place || e.Op == "object" && model.ObjectStore+" "+e.Key == place)
+		isRow := e.Sink+" "+e.Place == place
+		isObject := e.Op == "object" && model.ObjectStore+" "+e.Key == place
+		return e.Kind == model.Observe && (isRow || isObject)
 	})
-	for i := len(r.Steps) - 1; i >= 0 && last == nil; i-- {
-		if s := r.Steps[i]; s.Effective() && slices.Contains(s.Places(), place) {
-			last = s.Event
+	writesThere := func(s *Step) bool { return s.Effective() && slices.Contains(s.Places(), place) }
+	if last == nil { // the place was not read at the end
+		if write := r.Steps.Where(writesThere).Last(); write != nil {
+			last = write.Event
 		}
 	}
 	if last == nil || len(last.Rows) == 0 {

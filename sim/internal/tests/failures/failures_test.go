@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/props/proptest/recorded"
+	"github.com/hopcheck/hopcheck/sim/internal/decide/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/trace"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
@@ -99,6 +100,23 @@ func TestCauses(t *testing.T) {
 	}
 }
 
+// checkWithoutWords judges a recorded run anew, and wants the same story from the data of its finding alone. The recorded finding of
+// an older release has only its witness.
+func checkWithoutWords(t *testing.T, want *story.Story, h *model.History, old props.Broken, baseline []*model.History) {
+	saved, _ := claims.BehaviourIn(h)
+	all := slices.DeleteFunc(slices.Concat(saved.Properties()), func(p props.Property) bool { return p.Name != old.Property })
+	for _, fresh := range props.Judge(h, all) {
+		if fresh.Witness != old.Witness || fresh.About.IsZero() {
+			continue
+		}
+		fresh.Witness = "other words"
+		if diff := cmp.Diff(want.Text(130), story.Tell(h, fresh, baseline...).Text(130)); diff != "" {
+			t.Errorf("the story depends on the words of the witness (-with +without):\n%s", diff)
+		}
+		return
+	}
+}
+
 func TestEachFailureHasALabel(t *testing.T) {
 	labels := readLabels(t)
 	for _, path := range must(filepath.Glob(folder + "*/*" + recorded.Ending)) {
@@ -159,6 +177,7 @@ func tell(t *testing.T, name string) (broken props.Broken, told *story.Story) {
 	h, broken, baseline := readFailure(t, name)
 	told = story.Tell(h, broken, baseline...)
 	if told != nil {
+		checkWithoutWords(t, told, h, broken, baseline)
 		checkLines(t, told, trace.Open(h, broken, baseline...))
 		for _, untruth := range untruths(told, h, baseline, broken.Kind() == props.KindLost) {
 			t.Error("the story is not true to its history: " + untruth)
