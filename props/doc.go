@@ -51,7 +51,7 @@
 //     which holds results; there the record must have a debit and a credit, and may have no more".
 //  3. diff compares the rows with these bounds: "the credit is missing". It also compares values and order.
 //  4. excuse decides by one ordered table whether that is broken, excused or a [Question]: "the offset is committed, and there is no
-//     dead letter: lost".
+//     dead letter: lost". Beside it, copies reads why a record was written twice.
 //  5. explain has the words, the advice and the program at fault: "orders/0@7 has 1 of 2 rows in table entries".
 //
 // This package only converts between their types and those for users. [Guesses] lists what they assume. testdata/recorded has runs

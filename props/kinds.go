@@ -14,6 +14,7 @@ type Kind string
 const (
 	KindLost      Kind = "lost"       // [Lost]
 	KindDuplicate Kind = "duplicate"  // [Duplicate]
+	KindNeedless  Kind = "needless"   // [NeedlessDuplicate]
 	KindReordered Kind = "reordered"  // [Reordered]
 	KindStale     Kind = "stale"      // [Stale]
 	KindStuck     Kind = "stuck"      // [Stuck]

@@ -117,6 +117,8 @@ type Deed struct {
 	From string `json:",omitempty"`
 	// Shares is such as "the group alarms with archive" if the hop has lost the record because another one has got it.
 	Shares string `json:",omitempty"`
+	// PutsBackFor is the hop that gets the record twice because this one has written it to Sink again, or "".
+	PutsBackFor string `json:",omitempty"`
 	// ID is that of the record, and "" for a sum. Sink is where it shows, and Witness how.
 	ID, Sink, Witness string `json:"-"`
 
@@ -132,7 +134,7 @@ const (
 
 // String returns a sentence without its full stop, such as "billing repeats a record, and shipping absorbs that".
 func (d Deed) String() string {
-	return explain.Deed{Step: baseline.Step{Hop: d.Hop}, Kind: string(d.Kind), From: d.From, Shares: d.Shares}.String()
+	return explain.Deed{Step: baseline.Step{Hop: d.Hop}, Kind: string(d.Kind), From: d.From, Shares: d.Shares, PutsBackFor: d.PutsBackFor}.String()
 }
 
 // OfHop requires that one hop of d.Pipeline does not lose a record, repeat one, or end with wrong sums: kind is [KindLost],
@@ -171,7 +173,7 @@ func (d Delivery) Deeds(h *model.History) []Deed {
 }
 
 func deedOf(d explain.Deed) Deed {
-	return Deed{d.Hop, Kind(d.Kind), d.From, d.Shares, d.ID, d.Sink, d.Witness, About(d.About), d.Seqs}
+	return Deed{d.Hop, Kind(d.Kind), d.From, d.Shares, d.PutsBackFor, d.ID, d.Sink, d.Witness, About(d.About), d.Seqs}
 }
 
 // lastDeeds saves work: each hop has three properties that need the same ones.
@@ -199,7 +201,8 @@ func (d Delivery) AtFault(h *model.History, b Broken, id string) *Deed {
 	isWhatBreaks := func(x Deed) bool {
 		isOfSum := x.ID == "" && b.Kind() == KindTotals
 		isOfCopy := x.ID == id && b.Kind() == KindDuplicate && (x.Kind == KindDuplicate || x.Kind == PassesOn)
-		return (isOfSum || isOfCopy) && slices.Contains(b.Sinks, x.Sink)
+		beginsNeedlessCopy := x.ID == id && b.Kind() == KindNeedless && x.Kind == KindDuplicate
+		return beginsNeedlessCopy || (isOfSum || isOfCopy) && list.Any(x.about.Sinks, func(sink string) bool { return slices.Contains(b.Sinks, sink) })
 	}
 	for _, fits := range []func(Deed) bool{
 		isWhatBreaks,

@@ -32,6 +32,10 @@ const AllOrNothing Claim = claims.AllOrNothing
 // there, or tries again for ever, loses nothing, but breaks this claim.
 const NoPoisonPill Claim = claims.NoPoisonPill
 
+// NoNeedlessDuplicates claims that no record has an effect twice, unless a crash or an unknown outcome leaves no choice. A program that
+// does not commit its finished work at SIGTERM or in a rebalance breaks it.
+const NoNeedlessDuplicates Claim = claims.NoNeedlessDuplicates
+
 // Sink is a statement about a place where a program writes. Only Name is needed:
 //
 //	Name    string   // as a verdict prints it: "topic invoices", "table charges"

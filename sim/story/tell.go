@@ -53,7 +53,9 @@ func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story 
 }
 
 // causesInSettings get no line of code, because that of their steps is right.
-var causesInSettings = []string{cause.SharedGroup, cause.NewGroup, cause.StartsAtEnd, cause.SlowPoll, cause.Evictions, cause.StateBehind}
+var causesInSettings = []string{
+	cause.SharedGroup, cause.NewGroup, cause.StartsAtEnd, cause.SlowPoll, cause.Evictions, cause.StateBehind, cause.TwoReaders, cause.NoLastCommit,
+}
 
 // teller tells one story.
 type teller struct {

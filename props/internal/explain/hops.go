@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/baseline"
+	"github.com/hopcheck/hopcheck/props/internal/copies"
 	"github.com/hopcheck/hopcheck/props/internal/diff"
 	"github.com/hopcheck/hopcheck/props/internal/excuse"
 	"github.com/hopcheck/hopcheck/props/internal/list"
@@ -17,7 +19,7 @@ import (
 type Deed struct {
 	baseline.Step
 	Finding
-	Kind, From, Shares, ID string
+	Kind, From, Shares, PutsBackFor, ID string
 }
 
 // What a hop can do with a record, beside losing and repeating it.
@@ -28,7 +30,9 @@ const (
 )
 
 func (d Deed) String() string {
-	if d.Shares != "" {
+	if d.PutsBackFor != "" {
+		return d.Hop + " puts the record back into a topic that " + d.PutsBackFor + " reads too"
+	} else if d.Shares != "" {
 		return d.Hop + " never gets the record, because it shares " + d.Shares
 	} else if d.Kind == excuse.Duplicate && d.From != "" {
 		return d.From + " repeats a record, and " + d.Hop + " repeats it further"
@@ -45,9 +49,9 @@ type step = baseline.Step
 
 // Deeds says where in its pipeline each loss and each duplicate of a run begins and ends.
 func Deeds(run *baseline.Run) (all []Deed) {
-	compares := excuse.Compares(run)
+	compares, reader := excuse.Compares(run), sync.OnceValue(func() *copies.Reader { return copies.Read(run) })
 	for _, v := range excuse.Records(run) {
-		all = append(append(all, losses(v)...), repetitions(v, compares)...)
+		all = append(append(all, losses(v)...), repetitions(v, compares, reader)...)
 	}
 	if compares {
 		return withTotals(run, all)
@@ -162,20 +166,20 @@ func lostInPipeline(v *verdict, optional *Correction) Finding {
 }
 
 // repetitions says of each hop whether it has repeated a record, or has got it twice.
-func repetitions(v *verdict, compares bool) (all []Deed) {
+func repetitions(v *verdict, compares bool, reader func() *copies.Reader) (all []Deed) {
 	p, subject := v.Run.Pipeline, SubjectOf(v)
 	repeatOf := func(s step) *diff.Diff {
 		return list.Find(slices.Concat(v.Repeats, v.UnderWay), func(d *diff.Diff) bool { return writtenBy(v.Run, s, d.Rows) >= min(len(p.Writers(s.Sink)), 2) })
 	}
 	for _, s := range p.Steps {
 		deed := Deed{Step: s, Kind: absorbs, ID: v.ID, Finding: Finding{Seqs: []int64{subject.seq}}.of(subject.Position).in(s.Sink)}
-		copies, counted := 1, v.Resent == nil // the most that the hop can have got. Only a topic shows all of them
+		got, counted := 1, v.Resent == nil // the most that the hop can have got. Only a topic shows all of them
 		for _, from := range list.Filter(feeding(p, s), func(from step) bool { return repeatOf(from) != nil }) {
 			deed.From, counted = from.Hop, counted && v.Run.Sink(from.Sink).Is("topic")
-			copies *= max(1, v.Run.Sink(from.Sink).Count(v.Record))
+			got *= max(1, v.Run.Sink(from.Sink).Count(v.Record))
 		}
 		if d := repeatOf(s); d != nil {
-			processed := copies - rejectedCopies(v, s.Hop)
+			processed := got - rejectedCopies(v, s.Hop)
 			tooMany := func(d *diff.Diff) bool {
 				return d.Kind == diff.Extra && writtenBy(v.Run, s, d.Rows) > max(processed, 0)*d.May.Size
 			}
@@ -183,12 +187,22 @@ func repetitions(v *verdict, compares bool) (all []Deed) {
 			if deed.Kind, deed.Witness = excuse.Duplicate, subject.name()+" has "+has(v.Run, d); !own {
 				deed.Kind, deed.From = passesOn, cmp.Or(deed.From, "the input")
 			}
+			if c := reader().Needless(d); c.Reason == copies.PutBack && baseline.HopOf(c.Other) == s.Hop {
+				all = append(all, putBack(deed, c))
+				deed.Kind, deed.From = passesOn, baseline.HopOf(c.Event.Proc)
+			}
 		}
 		if k := v.Run.Sink(s.Sink); deed.Kind != absorbs || deed.From != "" && (k.IDs && k.Counted() || !k.IDs && compares) {
 			all = append(all, deed)
 		}
 	}
 	return all
+}
+
+// putBack returns the deed of the program that has caused the repeat of another one.
+func putBack(repeat Deed, c copies.Copy) Deed {
+	by := step{Hop: baseline.HopOf(c.Event.Proc), Sink: "topic " + c.Topic}
+	return Deed{Step: by, Finding: repeat.Finding, Kind: excuse.Duplicate, PutsBackFor: repeat.Hop, ID: repeat.ID}
 }
 
 // rejectedCopies counts the dead letters that a hop has written in place of its results. Of two copies, one of which is a dead

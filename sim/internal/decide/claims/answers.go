@@ -65,7 +65,7 @@ func (t *Tally) answersIfGuessesHold() []Answer {
 	}
 	losses := t.answerOnLosses()
 	state := t.answerOnState()
-	all := append(rules, losses, t.answerOnDuplicates(losses, state))
+	all := append(rules, losses, t.answerOnDuplicates(losses, state), t.answerOnNeedless())
 	if b.HasOrder {
 		latest := t.answer(LatestWins)
 		if latest.Verdict == AnswerHeld && t.Seen.Doubt != "" { // the record in doubt may be the last of its key
@@ -107,11 +107,7 @@ func (t *Tally) answerOnDuplicates(losses, state Answer) Answer {
 	if losses.Verdict == AnswerNotJudged && b.ClaimsAny(ExactlyOnce) {
 		return Answer{Claim: ExactlyOnce, Claimed: true, Verdict: state.Verdict, More: "; judged as " + string(SameState) + b.uncovered(ExactlyOnce)}
 	}
-	a := t.answer(AtMostOnce)
-	noSinkIsCounted := b.SinkNames(IsUncounted) == b.SinkNames(HasIDs)
-	if a.Verdict == AnswerHeld && noSinkIsCounted {
-		a.Verdict, a.More = AnswerUnknown, ": it is not known how many rows a record should have"
-	}
+	a := t.answerByCount(AtMostOnce)
 	if losses.Verdict != AnswerHeld || b.ClaimsAny(AtMostOnce) {
 		return a
 	}
@@ -126,6 +122,24 @@ func (t *Tally) answerOnDuplicates(losses, state Answer) Answer {
 		a.More = "; that is of the rows, not of their values" + b.uncovered(ExactlyOnce)
 	default:
 		a.More = b.uncovered(ExactlyOnce)
+	}
+	return a
+}
+
+// answerOnNeedless returns the answer for [NoNeedlessDuplicates].
+func (t *Tally) answerOnNeedless() Answer {
+	if t.Behaviour.Request != "" {
+		return Answer{Claim: NoNeedlessDuplicates, Verdict: AnswerNotJudged, More: ": the input is no topic"}
+	}
+	return t.answerByCount(NoNeedlessDuplicates)
+}
+
+// answerByCount is [Tally.answer] for a claim that needs to know how many rows are too many.
+func (t *Tally) answerByCount(c Claim) Answer {
+	a, b := t.answer(c), t.Behaviour
+	noSinkIsCounted := b.SinkNames(IsUncounted) == b.SinkNames(HasIDs)
+	if a.Verdict == AnswerHeld && noSinkIsCounted {
+		a.Verdict, a.More = AnswerUnknown, ": it is not known how many rows a record should have"
 	}
 	return a
 }

@@ -30,11 +30,16 @@ const AllOrNothing Claim = "all or nothing"
 // there, or tries again for ever, loses nothing, but breaks this claim.
 const NoPoisonPill Claim = "no poison pill"
 
+// NoNeedlessDuplicates claims that no record has an effect twice, unless a crash or an unknown outcome leaves no choice.
+const NoNeedlessDuplicates Claim = "no needless duplicates"
+
 // Claims returns all claims about records. [SameState] is not among them, since not every program has values.
 func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InOrder, LatestWins} }
 
 // All returns each claim that a user can state.
-func All() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing, NoPoisonPill) }
+func All() []Claim {
+	return append(Claims(), SameState, OncePerEvent, AllOrNothing, NoPoisonPill, NoNeedlessDuplicates)
+}
 
 // IsAboutDelivery reports whether a claim says how often a record has its effect. Such a claim replaces the default ones, and any other
 // adds to them.

@@ -33,6 +33,7 @@ func (b Behaviour) Guarantees() (all []Guarantee) {
 	hasIDs := b.HasSink(HasIDs) || sinksAreUnknown
 	add(hasIDs, props.Lost, AtLeastOnce, ExactlyOnce)
 	add(hasIDs, props.Duplicate, AtMostOnce, ExactlyOnce)
+	add(hasIDs && b.Request == "", props.NeedlessDuplicate, NoNeedlessDuplicates)
 	add(b.HasOrder, props.Reordered, InOrder)
 	add(b.HasOrder, props.Stale, LatestWins)
 	claimsWithRightTotals := []Claim{ExactlyOnce, SameTotals}

@@ -26,6 +26,8 @@ var kindsOf = map[Claim][]props.Kind{
 	LatestWins:   {props.KindStale},
 	SameState:    {props.KindTotals, props.KindValues},
 	SameTotals:   {props.KindTotals},
+
+	NoNeedlessDuplicates: {props.KindDuplicate, props.KindNeedless},
 }
 
 // concerns reports whether one of some kinds of property is part of a claim.

@@ -126,7 +126,7 @@ func (b Behaviour) uncovered(c Claim) string {
 			continue
 		}
 		switch {
-		case slices.Contains(b.Ruled, h.Name) && c != InOrder && c != AtMostOnce:
+		case slices.Contains(b.Ruled, h.Name) && c != InOrder && c != AtMostOnce && c != NoNeedlessDuplicates:
 			names = append(names, "what the rules check in "+h.Name)
 		case !b.covers(c, h):
 			names = append(names, inSentence(h))
@@ -148,7 +148,7 @@ func (b Behaviour) covers(c Claim, h props.Holding) bool {
 	switch c {
 	case AtLeastOnce: // unless its rows are counted, a row in another sink hides a loss in this one
 		return h.IDs && (h.Counted || !b.hasSeveralSinks(HasIDs))
-	case AtMostOnce:
+	case AtMostOnce, NoNeedlessDuplicates:
 		return h.IDs && h.Counted
 	case AllOrNothing:
 		return h.IDs && h.Atomic

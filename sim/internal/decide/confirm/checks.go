@@ -120,7 +120,7 @@ func OfState(kind props.Kind) bool { return kind == props.KindTotals || kind == 
 
 // UsesBaseline reports whether a kind of property depends on the runs without faults.
 func UsesBaseline(kind props.Kind) bool {
-	ofRecords := []props.Kind{props.KindLost, props.KindDuplicate, props.KindResent, props.KindPartial, props.KindStale}
+	ofRecords := []props.Kind{props.KindLost, props.KindDuplicate, props.KindNeedless, props.KindResent, props.KindPartial, props.KindStale}
 	return OfState(kind) || slices.Contains(ofRecords, kind)
 }
 

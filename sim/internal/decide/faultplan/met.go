@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/util/collection"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -14,6 +15,7 @@ import (
 type metWrites struct {
 	usual           []string // the kinds with records in runs without faults
 	killed, refused []string
+	copied          []string // the sinks that have had a record twice
 }
 
 // see takes the run of a trial.
@@ -41,6 +43,14 @@ func (m *metWrites) see(t *Trial, in *run) {
 			case schedule.Answer, schedule.Down:
 				m.refused = collection.Including(m.refused, s.kind)
 			}
+		}
+	}
+}
+
+func (m *metWrites) seeCopies(records []props.Fate) {
+	for _, f := range records {
+		for _, extra := range f.Extra {
+			m.copied = collection.Including(m.copied, extra.Target)
 		}
 	}
 }

@@ -381,6 +381,7 @@ func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 	}
 	in := p.read(t, o.History)
 	p.met.see(t, in)
+	p.met.seeCopies(o.Records)
 	if len(t.goals) > 0 && t.goals[0].write != nil {
 		return p.enterRecords(t, in, o)
 	}

@@ -113,7 +113,7 @@ func (p *Plan) Table() *cover.Table {
 		}
 	}
 	t := &cover.Table{Left: p.Left(), CoreLeft: p.CoreLeft(), Crashes: p.states.summary(len(p.Procs) > 0 && p.prefix(p.Procs[0]) == "")}
-	t.Writes = p.met.summary(p.Verbs)
+	t.Writes, t.Copied = p.met.summary(p.Verbs), slices.Sorted(slices.Values(p.met.copied))
 	for _, r := range p.rows {
 		line := cover.Row{Name: r.name}
 		for _, column := range columns {

@@ -148,7 +148,7 @@ func (s *state) addArrow(span *crashes.Span, in *run) {
 // meet notes what became of a record whose process was killed in the state. fate is nil if nothing went wrong for it.
 func (s *state) meet(in *run, o Outcome, fate *props.Fate) {
 	// Only these say which record they are about, or are about order alone.
-	ofRecords := []props.Kind{props.KindLost, props.KindDuplicate, props.KindPartial, props.KindReordered, props.KindStale}
+	ofRecords := []props.Kind{props.KindLost, props.KindDuplicate, props.KindNeedless, props.KindPartial, props.KindReordered, props.KindStale}
 	if s.State.Untouched() { // its record has not changed any value
 		ofRecords = append(ofRecords, props.KindValues)
 	}

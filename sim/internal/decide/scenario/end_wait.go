@@ -49,7 +49,7 @@ func (w World) Hasty(h *model.History) bool {
 	isPipeline := w.Hop.Judge != nil && w.Hop.Judge.Pipeline != nil
 	measured := slices.DeleteFunc(slices.Clone(w.Measured), func(p props.Property) bool { return isPipeline && p.Kind() == props.KindStale })
 	waitingMayMend := slices.DeleteFunc(slices.Concat(w.Properties, measured), func(p props.Property) bool {
-		return p.Kind() == props.KindDuplicate || p.Kind() == props.KindReordered || p.Kind() == props.KindPoison
+		return slices.Contains([]props.Kind{props.KindDuplicate, props.KindNeedless, props.KindReordered, props.KindPoison}, p.Kind())
 	})
 	return len(props.Judge(h, waitingMayMend)) > 0 || w.LeavesDoubt(h)
 }

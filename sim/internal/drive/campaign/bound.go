@@ -99,7 +99,8 @@ func failureAdjective(property string) string {
 	if isLivenessProperty(property) {
 		return "stuck"
 	}
-	return cmp.Or(map[props.Kind]string{props.KindLost: "lost", props.KindDuplicate: "duplicated"}[props.KindOf(property)], "broken")
+	words := map[props.Kind]string{props.KindLost: "lost", props.KindDuplicate: "duplicated", props.KindNeedless: "duplicated"}
+	return cmp.Or(words[props.KindOf(property)], "broken")
 }
 
 // describeLastingFault says what a fault does, up to its time: "Redis is down for".

@@ -41,7 +41,8 @@ func (f *Failure) Risk() (name, why string) {
 	}
 	// A final error may only have caused a restart, and then any restart loses the record.
 	byError := f.mayBeCausedByErrorHandling()
-	if byError && f.lostByRejection() && !f.losesOnTransientErrors {
+	givesUp := f.Story != nil && f.Story.Cause != nil && f.Story.Cause.Name == cause.GivesUp // a long outage loses records too
+	if byError && f.lostByRejection() && !f.losesOnTransientErrors && !givesUp {
 		return scenario.RejectionRisk, "A request got a final error. Stop before the commit, or write a dead letter."
 	}
 	if byError && slices.ContainsFunc(f.Schedule.Faults, scenario.Fences) && props.KindOf(f.Property) == props.KindLost {

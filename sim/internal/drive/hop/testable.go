@@ -126,7 +126,9 @@ func checkClaimsFitSinks(b claims.Behaviour) error {
 		return notTestable(b, "%q is claimed, but no sink has values that are the same in all runs without faults", claims.SameState)
 	case b.ClaimsAny(claims.AtMostOnce) && !b.HasSink(claims.HasIDs):
 		return notTestable(b, "%q is claimed, but no sink has IDs", claims.AtMostOnce)
-	case b.ClaimsAny(claims.AtMostOnce, claims.ExactlyOnce) && b.HasSink(claims.HasIDs) && !counted:
+	case b.ClaimsAny(claims.NoNeedlessDuplicates) && (b.Request != "" || !b.HasSink(claims.HasIDs)):
+		return notTestable(b, "%q is claimed, but that needs a topic as input, and a sink with IDs", claims.NoNeedlessDuplicates)
+	case b.ClaimsAny(claims.AtMostOnce, claims.ExactlyOnce, claims.NoNeedlessDuplicates) && b.HasSink(claims.HasIDs) && !counted:
 		return notTestable(b, "the rows of a record in %s depend on pace and batching, so it is not known how many are too many. "+
 			"Say it by %s", b.SinkNames(claims.IsUncounted), message.RowsField)
 	}

@@ -67,6 +67,12 @@ const (
 	FullBatchOnly      = "commits only full batches"
 	StateInMemory      = "keeps its state only in memory"
 
+	NoLastCommit = "gives up a partition without a commit"
+	MovesBack    = "a commit that moves the offset back"
+	TwoReaders   = "two processes read one partition"
+	PutsBack     = "puts a record back into a shared topic"
+	SkipsOlder   = "sends a new row before an older one"
+
 	PartitionError = "mishandles the error of one partition"
 	DropsLate      = "drops records of a partition that lags"
 	KeyMoves       = "a key that changes its partition"
@@ -131,6 +137,13 @@ var All = []Cause{
 	{NotIdempotent, "Let a repeated record change nothing: store its ID as a unique key in the same transaction, and skip a known ID " +
 		"(PostgreSQL: ON CONFLICT DO NOTHING; MySQL: catch the error 1062; MongoDB: an upsert), " +
 		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction."},
+	{NoLastCommit, "Finish and commit the records in progress before the partition goes: in the callback for revoked partitions, and at " +
+		"SIGTERM with a context that is not cancelled." + killStillRepeats},
+	{MovesBack, "Commit only offsets above the last committed one, and drop those of a partition when it is revoked or lost." + killStillRepeats},
+	{TwoReaders, "Subscribe to the topic in one consumer group. A group ID alone divides nothing if you assign the partitions yourself." +
+		killStillRepeats},
+	{PutsBack, "Give the program a topic of its own for retries, which no other group reads."},
+	{SkipsOlder, "Send a row only if no older row of its key is unsent. The simplest way is one sender that always takes the oldest rows."},
 	{Overtaken, "After a write has failed, hold back the later records of its key until it has succeeded."},
 	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer."},
 	{StaleFirstTry, "A request can still arrive after its timeout. Let the server refuse an old one: by a version in the data, " +

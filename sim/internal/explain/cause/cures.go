@@ -8,6 +8,8 @@ const (
 	commitAfterWrites  = "Commit an offset only after each write of its record has got a response without an error."
 	commitFinishedOnly = "If the records of a partition are handled at the same time, commit only up to the first one that is not finished."
 
+	killStillRepeats = " A kill can still repeat a record, unless its write is idempotent."
+
 	exitOrPark       = "exit the process without a commit, or write a dead letter and commit only if that has worked."
 	checkEachProduce = "Check the result of each record that you send: most clients' flush does not report it. After an error, " + exitOrPark
 	seekAfterAbort   = "After an abort, seek each partition back to its first record in that transaction, also one without a committed " +
@@ -66,6 +68,16 @@ var curesForRepeat = choices{
 		"input is no part of it. Commit the offsets in that transaction."},
 	{repeatsInTransaction, "After a transaction that is aborted or whose result is unknown, read on from the committed offsets. " +
 		"Do not send its records again."},
+}
+
+var curesForHandover = choices{
+	{allOf(not(hasFaults), hasSeveralMembersInOneProcess), "Give the consumers of different topics different groups. In one group, each " +
+		"of them causes a rebalance for the others." + killStillRepeats},
+}
+
+var curesForCommitThatMovesBack = choices{
+	{not(repeatIsNeedless), "No client can stop a commit that is under way, so even a committed record can come again. " +
+		"Let a repeated record change nothing: store its ID as a unique key, or send it as the idempotency key."},
 }
 
 var curesForEviction = choices{

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/trace"
 )
 
@@ -63,7 +62,7 @@ func writeIsRepeated(c *failure) *evidence {
 
 // differentWrites is for two writes of one shape, such as those of two objects in one folder.
 func differentWrites(c *failure, other, again *trace.Step) *evidence {
-	if !c.Is(props.KindDuplicate) {
+	if isDuplicate(c) == nil {
 		return nil
 	}
 	return shownBy(trace.Steps{again, other}, "Both %s and %s take effect.", other.Name(), again.Name())

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"sync"
 
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/trace"
@@ -14,11 +15,14 @@ type failure struct {
 	*trace.Case
 	// loss is nil unless the record counts as done without one of its writes.
 	loss *loss
+	// reason says why a write is repeated, and returns that write and the one before.
+	reason func() (props.Copy, trace.Steps)
 }
 
 func newFailure(c *trace.Case) *failure {
 	f := &failure{Case: c}
 	f.loss = lossOf(f)
+	f.reason = sync.OnceValues(func() (props.Copy, trace.Steps) { return reasonOfRepeat(f) })
 	return f
 }
 
@@ -93,7 +97,7 @@ func (e *evidence) add(more *evidence) {
 var (
 	isLost       = breaks(props.KindLost)
 	isPartial    = breaks(props.KindPartial)
-	isDuplicate  = breaks(props.KindDuplicate)
+	isDuplicate  = breaks(props.KindDuplicate, props.KindNeedless)
 	isOutOfOrder = breaks(props.KindReordered, props.KindStale)
 )
 

@@ -32,7 +32,7 @@ func newGroup(c *failure) *evidence {
 		}
 		from, at, committed := resumes(c, s)
 		switch again := c.Steps.In(trace.Delivery).Where(func(d *trace.Step) bool { return d.Incarnation() == s.Incarnation }); {
-		case c.Is(props.KindDuplicate) && committed && len(again) > 0:
+		case isDuplicate(c) != nil && committed && len(again) > 0:
 			return shownBy(again[:1], "The record was committed. After its restart, %s is in the new group %s, and gets it again.", s.Proc, s.Group)
 		case from > at && !committed && len(c.Missing()) > 0:
 			return shownBy(c.Missing()[:1], "After its restart, %s is in the new group %s. So it begins at offset %d, behind this record.", s.Proc, s.Group, from)

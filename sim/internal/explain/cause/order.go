@@ -54,6 +54,29 @@ func earlierTry(c *failure, write *trace.Step) *trace.Step {
 	return tries.Before(write).Where(func(s *trace.Step) bool { return s.Refusal() != "" }).First()
 }
 
+// newerRowIsSentFirst finds a row that waits in its table while one of its key that was stored later is sent. Only a later search of
+// that table finds it.
+func newerRowIsSentFirst(c *failure) *evidence {
+	isRow := func(s *trace.Step) bool { return s.Stored && s.Effective() }
+	isSend := func(s *trace.Step) bool { return !s.Stored && s.Effective() }
+	row, late := c.Steps.Where(isRow).First(), c.Steps.Where(isSend).First()
+	if row == nil || late == nil || len(c.Others) == 0 {
+		return nil
+	}
+	newerRow, early := c.Others[0].Steps.Like(row).Where(isRow).First(), c.Others[0].Steps.Like(late).Where(isSend).First()
+	if newerRow == nil || early == nil || newerRow.Seq < committed(c.Run, row).Ended() {
+		return nil
+	}
+	searches := c.Run.Steps.Where(late.With).After(early).Before(late).Where(func(s *trace.Step) bool {
+		return s.Server() == row.Server() && !s.Named && slices.ContainsFunc(c.Steps.Before(early).Where(isRow), func(own *trace.Step) bool { return own.Sink == s.Sink })
+	})
+	if len(searches) == 0 {
+		return nil
+	}
+	return shownBy(trace.Steps{early, late}, "The row of this record is stored and not sent. Meanwhile %s sends the newer %s, which has the same key.",
+		early.Name(), c.Others[0].Name())
+}
+
 func writtenByRelay(c *failure) *evidence {
 	return holdsIf(slices.ContainsFunc(c.Steps.In(trace.Write), func(s *trace.Step) bool { return s.Failed() && byRelay(c, s) }))
 }

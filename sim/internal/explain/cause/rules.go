@@ -74,6 +74,10 @@ var rules = []rule{
 	{cause: TooHigh, needs: facts{tooHigh}},
 	{cause: Cancelled, needs: facts{stopsTryingAtSIGTERM, waitedForNextTry}, unless: facts{skippedAsKnown}},
 	{
+		cause: CommitsFirst, needs: facts{commitsPastWaitingRecord, laterRecordFinishedFirst}, cures: curesForEarlyCommit, blamesOwnCode: always,
+		unless: facts{lostElsewhere, failedBeforeDone},
+	},
+	{
 		cause: NoFlush, needs: facts{commitsAtShutdown}, unless: facts{lostElsewhere, refusedByFault, usuallyCommitsFirst},
 		blamesOwnCode: not(anyOf(mayBeInProducerBuffer, mayBeResolvedByKafkaJS)),
 	},
@@ -128,12 +132,20 @@ var rules = []rule{
 	{cause: DualWrite, needs: facts{skipsSecondWrite}},
 
 	// Repeats and order.
+	{cause: PutsBack, needs: facts{isDuplicate, putsBack}},
+	{cause: TwoReaders, needs: facts{isDuplicate, comesAgain(props.CopyOfSecondReader), repeatIsNeedless}},
+	{cause: MovesBack, needs: facts{isDuplicate, comesAgain(props.CopyAfterLowCommit)}, cures: curesForCommitThatMovesBack},
+	{cause: NewGroup, needs: facts{isDuplicate, comesAgain(props.CopyInNewGroup)}},
+	{
+		cause: NoLastCommit, needs: facts{isDuplicate, comesAgain(props.CopyAfterHandover), repeatIsNeedless},
+		details: facts{hasSeveralMembersInOneProcess}, cures: curesForHandover,
+	},
 	{cause: ShortMemory, needs: facts{anyOf(isDuplicate, isWrongStateWithoutLoss), shortMemory}},
 	{cause: NameFromClock, needs: facts{isDuplicate, namedByClock}, cures: curesForClockName},
 	{cause: NotIdempotent, needs: facts{isStuck, refusedAsKnownEachTime}},
 	{
 		cause: NotIdempotent, needs: facts{anyOf(breaks(props.KindDuplicate, props.KindResent), isWrongStateWithoutLoss), takesEffectAgain},
-		details: facts{takesSuccessForFailure, idempotencyKeyChanges}, cures: curesForRepeat,
+		details: facts{reasonIsShown, takesSuccessForFailure, idempotencyKeyChanges}, cures: curesForRepeat,
 	},
 	{cause: Overtaken, needs: facts{isOutOfOrder, overtaken}, cures: curesForOvertakenRow, despiteGuess: true},
 	{cause: StaleWrite, needs: facts{isLost, shorterObject}, cures: curesForShorterObject},
@@ -141,6 +153,7 @@ var rules = []rule{
 	{cause: StaleFirstTry, needs: facts{anyOf(breaks(props.KindStale), isWrongState), firstTryArrivesLate}},
 	{cause: KeyInParallel, needs: facts{isOutOfOrder, overtakenByParallelCall}},
 	{cause: ReordersPoll, needs: facts{isOutOfOrder, writesPollInOtherOrder}},
+	{cause: SkipsOlder, needs: facts{isOutOfOrder, newerRowIsSentFirst}},
 	{cause: LostUpdate, needs: facts{isWrongStateWithoutLoss, rowChangesBetweenReadAndWrite}},
 	{cause: StateInMemory, needs: facts{isWrongStateWithoutLoss, takesOverWithoutReading}, unless: facts{hasFramework}},
 

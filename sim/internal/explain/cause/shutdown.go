@@ -60,4 +60,14 @@ func commitsAtShutdown(c *failure) *evidence {
 	return shownBy(trace.Steps{l.done, stop, l.write}, "%s, %s, and the process ends without %s.", when, l.isDone(), l.write.Name())
 }
 
+// commitsPastWaitingRecord finds a last commit past a record whose Produce is still in the client. If it follows the writes of later
+// records, no flush helps: that write has failed, or a kill at that moment would have lost it as well.
+func commitsPastWaitingRecord(c *failure) *evidence {
+	if commitsAtShutdown(c) == nil || lacksProduce(c) == nil {
+		return nil
+	}
+	l := c.loss
+	return shownBy(trace.Steps{l.done, l.lastTry()}, "The offset is committed while %s for this record still waits.", l.write.Name())
+}
+
 var mayBeResolvedByKafkaJS = allOf(writeNeverTried, ofLoss(func(l *loss) bool { return l.Run.History.ClientOf(l.done.Proc) == model.KafkaJS }))

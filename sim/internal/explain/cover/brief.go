@@ -87,7 +87,7 @@ func (t *Table) brief(rows []Row, width int) string {
 			left, columns = append([]string{t.Columns[columns[i]]}, left...), slices.Delete(columns, i, i+1)
 		}
 	}
-	var sums []string
+	sums := t.whereTwice(rows)
 	if left != nil {
 		sums = append(sums, "nothing new with "+strings.Join(left, ", "))
 	}

@@ -17,7 +17,7 @@ func Join(tables []*Table, whole bool) *Table {
 	cells := make(map[[2]string][]Cell)
 	for _, t := range tables {
 		sum.Left, sum.CoreLeft, sum.Crashes = sum.Left+t.Left, sum.CoreLeft+t.CoreLeft, sum.Crashes.join(t.Crashes)
-		sum.Writes = joinWrites(sum.Writes, t.Writes)
+		sum.Writes, sum.Copied = joinWrites(sum.Writes, t.Writes), sortedUnion(sum.Copied, t.Copied)
 		for _, r := range t.Rows {
 			names = collection.Including(names, r.Name)
 			for _, c := range r.Cells {

@@ -21,6 +21,8 @@ type Table struct {
 	Without []string `json:"without,omitempty"`
 	// Writes are the kinds of write that have records in runs without faults.
 	Writes []Write `json:"writes,omitempty"`
+	// Copied are the sinks that have had a record twice in some run.
+	Copied []string `json:"copied,omitempty"`
 	// Flow is set for a pipeline.
 	Flow *Flow `json:"flow,omitempty"`
 	// Crashes is set for a hop or a pipeline.
@@ -76,7 +78,7 @@ var words = []struct {
 	{props.KindLost, "lost"}, {props.KindRule, "rule"}, {props.KindLeft, "left"}, {props.KindPartial, "half"}, {props.KindStuck, "stuck"}, {props.KindDrains, "stuck"},
 	{props.KindCrashLoop, "stuck"}, {props.KindDuplicate, "twice"}, {props.KindTotals, "differs"}, {props.KindValues, "differs"},
 	{props.KindStale, "stale"}, {props.KindReordered, "order"}, {props.KindResent, "twice"}, {props.KindAborted, "aborted"},
-	{props.KindPoison, "blocks"},
+	{props.KindNeedless, "twice"}, {props.KindPoison, "blocks"},
 }
 
 // Add counts a run in which the fault has struck. It keeps the first schedule with the worst verdict.

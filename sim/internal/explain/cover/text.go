@@ -93,10 +93,23 @@ func (t *Table) legend() (lines []string) {
 	if len(unclaimed) > 0 {
 		lines = append(lines, allowed+": broke only what is not guaranteed: "+strings.Join(unclaimed, ", "))
 	}
+	lines = append(lines, t.whereTwice(t.Rows)...)
 	if partly {
 		lines = append(lines, Partly+": nothing broke, but not all cases of this fault were tried")
 	}
 	return lines
+}
+
+// whereTwice returns a line that says which sinks have the copies, if some rows have "twice" and the program has several kinds of write.
+// A row only says where the fault has struck: a failed UPDATE of an outbox repeats a record in a topic.
+func (t *Table) whereTwice(rows []Row) []string {
+	saysTwice := func(r Row) bool {
+		return slices.ContainsFunc(r.Cells, func(c Cell) bool { return strings.EqualFold(c.Verdict, "twice") })
+	}
+	if len(t.Writes) < 2 || len(t.Copied) == 0 || !slices.ContainsFunc(rows, saysTwice) {
+		return nil
+	}
+	return []string{"twice: the copies are in " + strings.Join(t.Copied, ", ")}
 }
 
 func (t *Table) hasUnplanned(column int) bool {

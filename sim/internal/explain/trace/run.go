@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -268,6 +269,21 @@ func (r *Run) readChanges() {
 	for _, s := range r.Steps {
 		s.Stored = stored[model.DatabaseOf(s.Op)] || s.Lake != nil
 	}
+}
+
+// StepOf returns the step of an event: that for the partition of a record, if there are several. Of an event that is no step otherwise,
+// such as a JoinGroup, it makes one.
+func (r *Run) StepOf(e *model.Event, one *Record) *Step {
+	all := r.Steps.Where(func(s *Step) bool { return s.Seq == e.Seq })
+	isBeside := func(s *Step) bool {
+		return s.Part != nil && s.Part.Topic == one.Topic && s.Part.Partition == one.Partition
+	}
+	if s := cmp.Or(all.Where(isBeside).First(), all.First()); s != nil {
+		return s
+	}
+	s := &Step{Event: e, Role: Upset, Shape: e.Op}
+	r.Steps = slices.Insert(r.Steps, len(r.Steps.Before(s)), s)
+	return s
 }
 
 // LastEvent returns the last event that fits, or nil.

@@ -176,7 +176,9 @@ func (s *Step) Concerns(r *Record) bool { return slices.Contains(s.Records, r) }
 func (s *Step) With(other *Step) bool { return s.Incarnation() == other.Incarnation() }
 
 // Leaves reports whether the process leaves its group.
-func (s *Step) Leaves() bool { return s.Role == Upset && s.Kind == model.Request }
+func (s *Step) Leaves() bool {
+	return s.Role == Upset && s.Kind == model.Request && s.Op != "JoinGroup"
+}
 
 // Server names the system that the step goes to. One transaction can cover only one of them.
 func (s *Step) Server() string {

@@ -118,7 +118,15 @@ func (s *Step) upset() string {
 		}
 		return "fault: " + s.Note
 	}
-	return "leaves its group"
+	switch {
+	case s.Leaves():
+		return "leaves its group"
+	case s.Op == "OffsetFetch":
+		return "starts in the group " + s.Group
+	case s.Err != "":
+		return "is removed from its group"
+	}
+	return "joins its group again"
 }
 
 // Result returns what came back, such as "0 rows", or "" if it is a plain success.

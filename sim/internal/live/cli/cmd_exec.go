@@ -141,7 +141,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&t.Sink, "sink", "", "shell command that prints a line for each result that the test cannot see, as in a file or "+
 		"a server of your own. It sees topics, S3, its own databases and the services of --web")
 	fl.StringVar(&claims, "claim", "", "guarantee to test: at-least-once, at-most-once, exactly-once, in-order, "+
-		"latest-wins, same-state, once-per-event, all-or-nothing or no-poison-pill, several with commas "+
+		"latest-wins, same-state, once-per-event, all-or-nothing, no-poison-pill or no-needless-duplicates, several with commas "+
 		"(default: at-least-once, and the same state of tables without IDs; with rules, none)")
 	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, unstorable, large, aborted or resent; "+
 		"or the faults hang, adds-partition, wipe (with --state) and, on the real clock, downtime; or retries, to repeat a request that got no response. Several with commas")
@@ -187,7 +187,7 @@ func (p *program) execCommand() *cobra.Command {
 func parseClaims(names string) (parsed []claims.Claim, err error) {
 	for _, name := range strings.FieldsFunc(names, func(r rune) bool { return r == ',' }) {
 		claim := claims.Claim(strings.ReplaceAll(name, "-", " "))
-		if all := append(claims.Claims(), claims.SameState, claims.OncePerEvent, claims.AllOrNothing, claims.NoPoisonPill); !slices.Contains(all, claim) {
+		if all := claims.All(); !slices.Contains(all, claim) {
 			return nil, fmt.Errorf("claim %s: want one of %q, with - for each blank", name, all)
 		}
 		parsed = append(parsed, claim)

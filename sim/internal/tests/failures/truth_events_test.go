@@ -240,6 +240,12 @@ func namesOf(e *model.Event) (all []string) {
 		return []string{e.Note + " the transaction"}
 	case e.Kind == model.Request && (e.Op == "LeaveGroup" || e.Op == "ConsumerGroupHeartbeat"):
 		return []string{"leaves its group"}
+	case e.Kind == model.Request && e.Op == "JoinGroup", e.Assigns():
+		return []string{"joins its group again"}
+	case e.Kind == model.Reply && e.Op == "OffsetFetch":
+		return []string{"starts in the group " + e.Group}
+	case e.Kind == model.Reply && slices.Contains(model.MembershipErrors(), e.Err):
+		return []string{"is removed from its group"}
 	case e.Kind != model.Call:
 		return all
 	case e.CommitsTable():
