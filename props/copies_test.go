@@ -1,6 +1,7 @@
 package props_test
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -48,7 +49,7 @@ func copiesRun(t *testing.T, script string) (h *model.History, writes []int64) {
 			late := map[string]string{"late": "unknown "}[verb]
 			exchange(proc, "OffsetCommit", late+"group=g [orders/0 @"+arg+"]", "done group=g [orders/0 @"+arg+"]")
 		case "refused":
-			exchange(proc, "OffsetCommit", "group=g [orders/0 @2]", "not-done group=g [orders/0 @2 err=REBALANCE_IN_PROGRESS]")
+			exchange(proc, "OffsetCommit", "group=g [orders/0 @2]", "not-done group=g [orders/0 @2 err="+cmp.Or(arg, "REBALANCE_IN_PROGRESS")+"]")
 		case "evicted":
 			exchange(proc, "Heartbeat", "group=g", "not-done err=UNKNOWN_MEMBER_ID group=g")
 		case "dies":
@@ -101,6 +102,7 @@ func TestReasonOfACopy(t *testing.T) {
 		{"a rebalance after another's kill", both + "c1 crash, a1 joins g, " + takeover, props.CopyAfterHandover, true},
 		{"the same, at its record", start + "a1 writes r0, c1 crash, a1 joins g, " + takeover, props.CopyAfterHandover, false},
 		{"a rebalance without a fault", start + "a1 joins g, a1 polls, a1 writes r0, a1 writes r0, a1 commits 1", props.CopyAfterHandover, true},
+		{"the same, after its session has ended", both + "a1 refused UNKNOWN_MEMBER_ID, a1 joins g, " + takeover, props.CopyAfterCrash, false},
 
 		{"a lower commit", both + "a1 commits 2, a1 commits 0, a1 crash, " + takeover, props.CopyAfterLowCommit, true},
 		{"a late commit", both + "a1 commits 2, a1 late 0, a1 crash, " + takeover, props.CopyAfterLowCommit, false},

@@ -20,9 +20,9 @@ type Reader struct {
 	commits, resumes map[partition][]mark
 	// turns are the events by which a process ends, stands still, or joins or loses its group.
 	turns map[model.Incarnation][]*model.Event
-	// trouble is the first fault that may hide what a process knew, or nil. Kills, SIGTERMs and deploys do not.
-	trouble  *model.Event
-	progress map[shift]progress
+	// trouble is the first fault that may hide what a process knew. Kills, SIGTERMs and deploys do not. Both may be nil.
+	firstFault, trouble *model.Event
+	progress            map[shift]progress
 }
 
 type partition struct {
@@ -50,14 +50,14 @@ func Read(run *baseline.Run) *Reader {
 		run: run, deliveries: map[string][]*delivery{}, appends: map[model.Position]*model.Event{}, responses: map[int64]*model.Event{},
 		commits: map[partition][]mark{}, resumes: map[partition][]mark{}, turns: map[model.Incarnation][]*model.Event{}, progress: map[shift]progress{},
 	}
+	r.firstFault = run.First(func(e *model.Event) bool { return e.Kind.Injected() })
+	r.trouble = run.First(func(e *model.Event) bool {
+		return e.Kind == model.Pause || e.Kind == model.Fault && !strings.HasPrefix(e.Note, "deploy ")
+	})
 	for e := range run.Events {
 		r.responses[e.Of] = e
 		if isTurn(e) {
 			r.turns[e.Incarnation()] = append(r.turns[e.Incarnation()], e)
-		}
-		isDeploy := strings.HasPrefix(e.Note, "deploy ")
-		if r.trouble == nil && (e.Kind == model.Pause || e.Kind == model.Fault && !isDeploy) {
-			r.trouble = e
 		}
 		for i := range e.Parts {
 			r.readPart(e, &e.Parts[i])

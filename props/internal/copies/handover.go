@@ -126,12 +126,24 @@ func (d redelivery) handover() Copy {
 	if end == nil {
 		return Copy{}
 	}
-	// Without any fault, the program has caused the rebalance itself. It could have waited for its work.
-	isOwnDoing := !d.run.Saw(func(e *model.Event) bool { return e.Kind.Injected() && e.Seq < d.second.Seq })
-	if tries := d.commitsPast(d.first.at, d.first.Incarnation()); !isOwnDoing && len(tries) > 0 && tries[0].Seq < d.second.Seq {
+	tries := list.Filter(d.commitsPast(d.first.at, d.first.Incarnation()), func(c mark) bool {
+		return c.Seq < d.second.Seq || d.first.Incarnation() != d.second.Incarnation()
+	})
+	// Without any fault, the program has caused the rebalance itself, and could have waited for its work. But a busy machine may
+	// cost it its place in the group.
+	hasFaults := d.firstFault != nil && d.firstFault.Seq < d.second.Seq
+	switch {
+	case !hasFaults && !list.Any(tries, d.isOfFormerMember):
+		return Copy{Reason: Handover, Needless: true, Event: end}
+	case len(tries) > 0:
 		return Copy{Reason: Interrupted, Event: tries[0].Event}
 	}
-	return Copy{Reason: Handover, Needless: isOwnDoing || d.hadTimeBefore(end), Event: end}
+	return Copy{Reason: Handover, Needless: d.hadTimeBefore(end), Event: end}
+}
+
+func (d redelivery) isOfFormerMember(commit mark) bool {
+	response := d.responses[commit.Seq]
+	return response != nil && cmp.Or(response.Err, partFor(response, partitionOf(d.first.at)).Err) == "UNKNOWN_MEMBER_ID"
 }
 
 // hadTimeBefore reports whether the first process could have committed the record when it was asked to hand over.
