@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/facts/situation"
 	"github.com/hopcheck/hopcheck/sim/internal/util/collection"
@@ -15,6 +16,7 @@ import (
 type metWrites struct {
 	usual           []string // the kinds with records in runs without faults
 	killed, refused []string
+	copied          []string // the sinks that have had a record twice
 }
 
 // see takes the run of a trial.
@@ -57,6 +59,14 @@ func (s *step) kindsByTopic() []string {
 		}
 	}
 	return all
+}
+
+func (m *metWrites) seeCopies(records []props.Fate) {
+	for _, f := range records {
+		for _, extra := range f.Extra {
+			m.copied = collection.Including(m.copied, extra.Target)
+		}
+	}
 }
 
 // summary returns the writes for the table of a plan with some verbs.
