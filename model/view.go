@@ -115,7 +115,7 @@ func (v *View) reply(e *Event) {
 			v.produced(e, p)
 		case "Fetch":
 			v.raise(p, max(p.End, appendedEnd(&Part{Offset: -1, Records: p.Records})))
-		case "OffsetCommit":
+		case OffsetCommit:
 			at := groupPartition{e.Group, p.Topic, p.Partition}
 			if e.Outcome == Unknown && p.Offset < v.commits[at].offset {
 				continue // the process had given up on it, and may have committed more since

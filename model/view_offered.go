@@ -34,7 +34,7 @@ func (v *View) seeOffers(e *Event) {
 	case e.Kind == Crash, e.Kind == Exit, e.Kind == Stop, e.Kind == Pause, e.Op == "JoinGroup", e.Op == "OffsetFetch":
 		// The other programs of a pipeline go on as before.
 		maps.DeleteFunc(v.offers, func(at groupPartition, o offer) bool { return o.program == program || at.group == e.Group })
-	case e.Kind == Request && e.Op == "OffsetCommit":
+	case e.Kind == Request && e.CommitsOffsetsAtOnce():
 		for _, p := range e.Parts {
 			at := groupPartition{e.Group, p.Topic, p.Partition}
 			if delete(v.offers, at); e.Outcome == NotDone {

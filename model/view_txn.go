@@ -70,7 +70,7 @@ func (v *View) txn(id string) *txnOffsets {
 func (v *View) transaction(e *Event) {
 	t := v.txn(e.TxnID)
 	switch e.Op {
-	case "TxnOffsetCommit":
+	case TxnOffsetCommit:
 		for i := range e.Parts {
 			if p := &e.Parts[i]; p.Err == "" {
 				at := groupPartition{e.Group, p.Topic, p.Partition}

@@ -36,7 +36,7 @@ type commit struct {
 
 // commitsOf returns those of a group that took effect, in the order of their requests.
 func commitsOf(h *model.History, group string) (all []commit) {
-	for _, x := range model.Applied(model.Requests(h, "OffsetCommit")) {
+	for _, x := range model.Applied(model.Requests(h, model.OffsetCommit)) {
 		for _, p := range x.Response.Parts {
 			if x.Response.Group == group && p.Err == "" {
 				all = append(all, commit{x, model.Position{Topic: p.Topic, Partition: p.Partition, Offset: p.Offset}})

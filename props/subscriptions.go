@@ -2,7 +2,6 @@ package props
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 )
@@ -25,7 +24,7 @@ func Subscriptions(h *model.History) (all []Subscription) {
 			members = append(members, member)
 		}
 		for _, p := range e.Parts {
-			if e.Op == "OffsetFetch" || strings.HasSuffix(e.Op, "OffsetCommit") {
+			if e.Op == "OffsetFetch" || e.CommitsOffsets() {
 				offsets[Subscription{member.Incarnation, e.Group, p.Topic}] = true
 			} else if e.Op == "Fetch" && !slices.Contains(fetches[member.Incarnation], p.Topic) {
 				fetches[member.Incarnation] = append(fetches[member.Incarnation], p.Topic)

@@ -94,7 +94,7 @@ func checkFenced(h *model.History) (f Findings) {
 				fenced[of] = e
 			}
 		case e.Op != "EndTxn" || e.Note != "abort":
-		case e.Kind == model.Request && fenced[of] != nil && fenced[of].Op == "TxnOffsetCommit":
+		case e.Kind == model.Request && fenced[of] != nil && fenced[of].Op == model.TxnOffsetCommit:
 			hidden[of], fenced[of] = fenced[of], nil
 		case e.Outcome == model.Done && fenced[of] == nil:
 			fenced[of] = hidden[of]
@@ -168,7 +168,7 @@ func (o opened) take(e *model.Event) {
 	switch {
 	case e.Kind == model.Request && at < 0:
 		switch e.Op {
-		case "AddPartitionsToTxn", "AddOffsetsToTxn", "Produce", "TxnOffsetCommit":
+		case "AddPartitionsToTxn", "AddOffsetsToTxn", "Produce", model.TxnOffsetCommit:
 			o[of] = append(o[of], e)
 		}
 	case e.Kind == model.Reply && at >= 0:

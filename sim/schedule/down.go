@@ -53,7 +53,7 @@ var downTimes = []time.Duration{2 * time.Second, 10 * time.Second, time.Minute, 
 
 // Commits reports whether a Kafka request commits offsets or ends a transaction.
 func Commits(op string) bool {
-	return op == "OffsetCommit" || op == "TxnOffsetCommit" || op == "EndTxn"
+	return op == model.OffsetCommit || op == model.TxnOffsetCommit || op == "EndTxn"
 }
 
 // downModes returns the modes that are worth a try at p.

@@ -69,7 +69,7 @@ func Read(run *baseline.Run) *Reader {
 func (r *Reader) readPart(e *model.Event, p *model.Part) {
 	in := partition{p.Topic, p.Partition}
 	switch {
-	case e.Kind == model.Request && strings.HasSuffix(e.Op, "OffsetCommit"):
+	case e.Kind == model.Request && e.CommitsOffsets():
 		r.commits[in] = append(r.commits[in], mark{e, p.Offset})
 	case e.Kind != model.Reply || e.Err != "" || p.Err != "":
 	case e.Op == "Produce":
@@ -129,7 +129,7 @@ func (r *Reader) commitsPast(at model.Position, by model.Incarnation) []mark {
 // isStored reports whether a broker has stored the offset of a commit. That is not known of one in a transaction.
 func (r *Reader) isStored(c mark, in partition) bool {
 	response := r.responses[c.Seq]
-	return c.Op == "OffsetCommit" && response != nil && response.Err == "" && partFor(response, in).Err == ""
+	return c.CommitsOffsetsAtOnce() && response != nil && response.Err == "" && partFor(response, in).Err == ""
 }
 
 // findLast returns the last element that fits, or the zero value.

@@ -89,7 +89,7 @@ func lastCommitFailed(run *baseline.Run, log *model.Log, end int64) (asked, idle
 			case p.Topic != log.Topic || p.Partition != log.Partition:
 			case e.Op == "Fetch" && len(p.Records) > 0:
 				asked, idle = asked && !mayOwn[e.Incarnation()], false
-			case e.Kind == model.Request && e.Op == "OffsetCommit" && e.Group == group:
+			case e.Kind == model.Request && e.CommitsOffsetsAtOnce() && e.Group == group:
 				duringFault := !healed || outOfGroup[e.Seq]
 				asked = duringFault && (asked || p.Offset >= end) // an older commit that was delayed may come last
 				idle = idle && duringFault
@@ -115,7 +115,7 @@ func stopsFetching(run *baseline.Run, topic string, timeout *model.Event) (stopp
 		case e.Seq > timeout.Seq: // the test is stopping the program
 		case e.Kind == model.Request && e.Op == "Fetch" && e.At >= closedAt && mayBeFor(run, e, topic):
 			stopped = false
-		case e.Kind == model.Reply && e.Op == "OffsetCommit" && e.Group == run.GroupOf(topic) && mayBeFor(run, e, topic):
+		case e.Kind == model.Reply && e.CommitsOffsetsAtOnce() && e.Group == run.GroupOf(topic) && mayBeFor(run, e, topic):
 			stopped = slices.ContainsFunc(e.Parts, hasError)
 			closedAt = e.At + (timeout.At-e.At)/10
 		}
@@ -142,7 +142,7 @@ func refusedUntilRejoin(run *baseline.Run, group string) map[int64]bool {
 			continue
 		}
 		switch {
-		case e.Op == "OffsetCommit" && slices.ContainsFunc(e.Parts, mustRejoin):
+		case e.CommitsOffsetsAtOnce() && slices.ContainsFunc(e.Parts, mustRejoin):
 			refused[who] = append(refused[who], e.Of)
 		case e.Assigns():
 			rejoined[who] = true

@@ -175,7 +175,7 @@ func lostWithIDs(run *baseline.Run) []Finding {
 	case run.Rest > 0 && run.Request != "":
 		return list.Map(lost, request)
 	}
-	commits, groups, order := model.Applied(model.Requests(run.History, "OffsetCommit", "TxnOffsetCommit")), map[loss][]*verdict{}, []loss(nil)
+	commits, groups, order := model.Applied(model.Requests(run.History, model.OffsetCommit, model.TxnOffsetCommit)), map[loss][]*verdict{}, []loss(nil)
 	for _, v := range lost {
 		l := lossOf(SubjectOf(v), run.GroupOf(v.Topic), commits)
 		if groups[l] = append(groups[l], v); len(groups[l]) == 1 {

@@ -93,7 +93,7 @@ func (run *Run) Progress(group string, log *model.Log) (done, end int64) {
 		view.Apply(e)
 		done = max(done, view.Committed(group, log.Topic, log.Partition))
 		// Of two commits that are under way at once, the view has only the later request.
-		commits := e.Kind == model.Reply && e.Op == "OffsetCommit" && e.Group == group && e.Outcome == model.Done
+		commits := e.Kind == model.Reply && e.CommitsOffsetsAtOnce() && e.Group == group && e.Outcome == model.Done
 		for _, p := range e.Parts {
 			if commits && p.Topic == log.Topic && p.Partition == log.Partition && p.Err == "" {
 				done = max(done, p.Offset)

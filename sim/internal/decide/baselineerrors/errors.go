@@ -102,7 +102,7 @@ func refusal(e *model.Event) string {
 	if err := errorOf(e); err != "" && !createdBefore.MatchString(err) {
 		return cmp.Or(e.Command(), sinkOf(e)) + ": " + err
 	}
-	if e.Kind != model.Reply || e.Op != "Produce" && !strings.HasSuffix(e.Op, "OffsetCommit") && !strings.Contains(e.Op, "Txn") {
+	if e.Kind != model.Reply || e.Op != "Produce" && !e.CommitsOffsets() && !strings.Contains(e.Op, "Txn") {
 		return ""
 	}
 	for _, p := range append(slices.Clip(e.Parts), model.Part{Err: e.Err}) {

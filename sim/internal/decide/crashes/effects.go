@@ -87,7 +87,7 @@ func (fx *effects) addReply(e *model.Event, own []string) {
 	for i, p := range e.Parts {
 		switch {
 		case p.Err != "" || inTx && !tx.commits:
-		case strings.HasSuffix(e.Op, "OffsetCommit"):
+		case e.CommitsOffsets():
 			fx.commits[at] = append(fx.commits[at], p)
 		case e.Op == "Produce" && slices.Contains(own, p.Topic):
 			fx.changes[at] = append(fx.changes[at], props.Change{Sink: "topic " + p.Topic, Role: props.DeadLetters, IDs: idsIn(e.Parts[i : i+1]), Rows: 1})

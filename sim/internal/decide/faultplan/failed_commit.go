@@ -34,7 +34,7 @@ var laterInput = &condition{
 
 // needsLaterInput reports whether a goal has the condition laterInput. A simulation does not need it: its input goes on after most commits.
 func (p *Plan) needsLaterInput(g goal) bool {
-	isElsewhere := func(f schedule.Fault) bool { return f.At.Op != "OffsetCommit" }
+	isElsewhere := func(f schedule.Fault) bool { return f.At.Op != model.OffsetCommit }
 	return p.RealTime && p.steady() != "" && !slices.ContainsFunc(g.faults, isElsewhere)
 }
 
@@ -49,7 +49,7 @@ func (s scene) goesOnAfterCommit() bool {
 		case e.Proc != s.At.Proc:
 		case showsOutcome && e.Seq >= s.Note.Seq:
 			return true
-		case e.Kind == model.Request && e.Op == "OffsetCommit":
+		case e.Kind == model.Request && e.CommitsOffsetsAtOnce():
 			unconfirmed = e.Seq
 		case e.Of == unconfirmed && isSuccess:
 			unconfirmed = 0

@@ -93,7 +93,7 @@ func (m *meter) apply(e *model.Event) {
 		if asksForInput && !m.reads {
 			m.reads, m.readsAt = true, e.At
 		}
-	case e.Kind == model.Reply && strings.HasSuffix(e.Op, "OffsetCommit"):
+	case e.Kind == model.Reply && e.CommitsOffsets():
 		m.seeCommit(e)
 	case e.Kind == model.Return && e.Op == "create-upload":
 		m.uploads++

@@ -3,7 +3,6 @@ package hop
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -33,7 +32,7 @@ func needsRest(runs *discoveryRuns, f Found) bool {
 func neverCommits(h *model.History) (gotRecords bool) {
 	for i := range h.Events() {
 		e := &h.Events()[i]
-		if e.Kind == model.Exit && !engine.Succeeded(e) || strings.HasSuffix(e.Op, "OffsetCommit") {
+		if e.Kind == model.Exit && !engine.Succeeded(e) || e.CommitsOffsets() {
 			return false
 		}
 		gotRecords = gotRecords || e.Delivers()

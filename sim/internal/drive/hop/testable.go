@@ -217,7 +217,7 @@ func CommitsElsewhere(h *model.History) error {
 	type committer struct{ program, group string }
 	commits := make(map[committer][]string) // the topics that each commits
 	for i := range h.Events() {
-		if e := &h.Events()[i]; e.Kind == model.Request && strings.HasSuffix(e.Op, "OffsetCommit") {
+		if e := &h.Events()[i]; e.Kind == model.Request && e.CommitsOffsets() {
 			for _, p := range e.Parts {
 				by := committer{props.HopOf(e.Proc), e.Group}
 				commits[by] = collection.Including(commits[by], p.Topic)

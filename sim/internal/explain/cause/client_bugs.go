@@ -27,7 +27,7 @@ func offsetsNeverSent(c *failure) *evidence {
 	if !usesLibrdkafka(c, added.Proc) {
 		return nil
 	}
-	if sendsOrEndsAfter(c, added, "TxnOffsetCommit", "EndTxn") {
+	if sendsOrEndsAfter(c, added, model.TxnOffsetCommit, "EndTxn") {
 		return nil
 	}
 	last := c.Steps.Where(func(s *trace.Step) bool { return s.Incarnation() == added.Incarnation() && s.Works() }).Last()

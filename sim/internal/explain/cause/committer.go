@@ -15,9 +15,9 @@ import (
 // commitIsNotAutomatic holds if the program makes the commit of a loss itself, or if no usual timer can have made it.
 var commitIsNotAutomatic = ofLoss(func(l *loss) bool {
 	switch {
-	case l.done.Op == "TxnOffsetCommit":
+	case l.done.Op == model.TxnOffsetCommit:
 		return true
-	case l.done.Op != "OffsetCommit" || l.done.Source == model.Background:
+	case !l.done.CommitsOffsetsAtOnce() || l.done.Source == model.Background:
 		return false
 	case idlesWithoutCommits(l.Run, l.done.Event):
 		return true
@@ -44,7 +44,7 @@ func outrunsTimer(run *trace.Run, proc string) bool {
 		case e.Proc != proc || e.Kind != model.Request:
 		case since == nil:
 			since = e
-		case e.Op != "OffsetCommit":
+		case !e.CommitsOffsetsAtOnce():
 		case e.At-since.At < shortestTimer && !leavesGroupAfter(run, e):
 			return true
 		default:
@@ -69,7 +69,7 @@ func idlesWithoutCommits(run *trace.Run, commit *model.Event) bool {
 		case e.Kind.Injected() || e.Kind == model.Heal:
 			firstFetch = nil
 		case e.Proc != commit.Proc:
-		case e.Kind == model.Start || e.Kind == model.Call || e.Op == "Produce" || e.Op == "OffsetCommit":
+		case e.Kind == model.Start || e.Kind == model.Call || e.Op == "Produce" || e.CommitsOffsetsAtOnce():
 			firstFetch = nil
 		case e.Kind == model.Request && e.Op == "Fetch":
 			firstFetch, lastFetch = cmp.Or(firstFetch, e), e

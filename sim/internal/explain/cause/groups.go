@@ -45,11 +45,11 @@ func newGroup(c *failure) *evidence {
 // process had committed the record before, in any group. Such commits are no steps, because the program is judged at rest.
 func resumes(c *failure, s props.Subscription) (from, at int64, committed bool) {
 	record, known := positionIn(c, s.Topic)
-	for _, x := range model.Requests(c.Run.History, "Fetch", "OffsetCommit") {
+	for _, x := range model.Requests(c.Run.History, "Fetch", model.OffsetCommit) {
 		i := slices.IndexFunc(x.Request.Parts, func(p model.Part) bool { return p.Topic == record.Topic && p.Partition == record.Partition })
 		switch {
 		case i < 0 || !known || x.Request.Proc != s.Proc:
-		case x.Request.Op == "OffsetCommit":
+		case x.Request.CommitsOffsetsAtOnce():
 			committed = committed || x.Request.Parts[i].Offset > record.Offset && len(model.Applied([]model.Exchange{x})) > 0
 		case x.Request.Life == s.Life:
 			return x.Request.Parts[i].Offset, record.Offset, committed

@@ -95,7 +95,7 @@ func coordinatorStartsAtEnd(c *failure) *evidence {
 	for _, e := range c.Run.History.Events() {
 		restarted := e.Proc == put.Proc && e.Life > put.Life
 		switch {
-		case e.Op == "OffsetCommit" && slices.Contains(groups, e.Group):
+		case e.CommitsOffsetsAtOnce() && slices.Contains(groups, e.Group):
 			return nil
 		case restarted && e.Kind == model.Reply && e.Op == "ListOffsets" && slices.ContainsFunc(e.Parts, pastStart):
 			return shownBy(trace.Steps{put}, "The topic %s has the name of this data file, but the coordinator has no committed offset there yet. "+

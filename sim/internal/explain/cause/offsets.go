@@ -75,7 +75,7 @@ func writeAt(r *trace.Run, commit *trace.Step) *trace.Step {
 		return nil
 	}
 	return r.Records[i].Steps.Where(func(s *trace.Step) bool {
-		inSameTransaction := commit.Op == "TxnOffsetCommit" && len(r.Steps.In(trace.Seal).Where(commit.With).After(commit).Before(s)) == 0
+		inSameTransaction := commit.Op == model.TxnOffsetCommit && len(r.Steps.In(trace.Seal).Where(commit.With).After(commit).Before(s)) == 0
 		return s.Effective() && (s.Ended() < commit.Seq || inSameTransaction)
 	}).Last()
 }

@@ -156,7 +156,7 @@ var (
 )
 
 func commitsOffsetsInTransaction(c *failure) *evidence {
-	return holdsIf(slices.ContainsFunc(c.Run.Steps, func(s *trace.Step) bool { return s.Op == "TxnOffsetCommit" }))
+	return holdsIf(slices.ContainsFunc(c.Run.Steps, func(s *trace.Step) bool { return s.Op == model.TxnOffsetCommit }))
 }
 
 // downBetween reports whether a program has stayed down between two steps.

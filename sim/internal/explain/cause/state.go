@@ -11,7 +11,7 @@ import (
 
 // stateBehind finds wrong results of a processor whose transactions cover its output and its offsets, but not its state.
 func stateBehind(c *failure) *evidence {
-	commit := c.Run.Steps.Where(func(s *trace.Step) bool { return s.Op == "TxnOffsetCommit" }).First()
+	commit := c.Run.Steps.Where(func(s *trace.Step) bool { return s.Op == model.TxnOffsetCommit }).First()
 	if !c.Is(props.KindTotals, props.KindValues) || commit == nil || frameworkOf(c.Run.History, commit.Proc) != quix {
 		return nil
 	}

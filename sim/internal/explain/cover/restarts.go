@@ -21,7 +21,7 @@ func restartsInARow(events []model.Event) (most int) {
 	for i := range events {
 		e := &events[i]
 		own := chains[e.Incarnation()]
-		if e.Kind == model.Request && (e.Op == "OffsetCommit" || e.Op == "EndTxn") {
+		if e.Kind == model.Request && (e.CommitsOffsetsAtOnce() || e.Op == "EndTxn") {
 			own.commits++
 			chains[e.Incarnation()] = own
 		}

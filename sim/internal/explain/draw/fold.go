@@ -59,7 +59,7 @@ func newFold(h *model.History) *fold {
 		for _, p := range e.Parts {
 			// `live exec` commits offset 0 of all topics for the group, also of those that the program only writes.
 			reads := p.Offset > 0 || p.Offset == 0 && (!judged || hop.Judges(p.Topic))
-			if e.Op == "OffsetCommit" || e.Op == "TxnOffsetCommit" || e.Op == "commit" && reads {
+			if e.CommitsOffsets() || e.Op == "commit" && reads {
 				add(f.groups, p.Topic, e.Group)
 			}
 		}
@@ -173,9 +173,9 @@ func (f *fold) answer(e *model.Event) {
 		case p.Err != "" || e.Err != "":
 		case e.Op == "Produce":
 			f.produced(p, e)
-		case e.Op == "OffsetCommit":
+		case e.CommitsOffsetsAtOnce():
 			f.commit(e.Group, p)
-		case e.Op == "TxnOffsetCommit":
+		case e.Op == model.TxnOffsetCommit:
 			f.open[e.TxnID] = append(f.open[e.TxnID], pending{i: f.i, do: func() { f.commit(e.Group, p) }})
 		}
 	}

@@ -48,7 +48,7 @@ func (s *Step) GivesErrors() bool {
 // MayHide reports whether the step is a fault that can make a write fail inside of its client, so that it leaves no event.
 func (s *Step) MayHide(write *Step) bool {
 	f, _ := schedule.ParseFault(s.Note) // other notes match nothing
-	if f.At.Op == "OffsetCommit" && f.Action.Code == schedule.Unavailable {
+	if f.At.Op == model.OffsetCommit && f.Action.Code == schedule.Unavailable {
 		return false // only the group's coordinator is away
 	}
 	if f.At.Op == "Fetch" && f.Action.Do == schedule.Down && f.Action.Code != schedule.Unauthorized {

@@ -203,7 +203,7 @@ func (r *Run) stepsOf(e *model.Event) Steps {
 		switch {
 		case e.Op == "Produce":
 			return perPartition(e, Write)
-		case strings.HasSuffix(e.Op, "OffsetCommit"):
+		case e.CommitsOffsets():
 			return perPartition(e, Commit).Where(func(s *Step) bool {
 				return r.Hop.Pipeline != nil || e.Group == cmp.Or(r.Hop.GroupOf(s.Part.Topic), r.group) || !r.Hop.Judges(s.Part.Topic)
 			})

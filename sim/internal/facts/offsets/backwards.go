@@ -40,7 +40,7 @@ func Backwards(h *model.History) (all []Setback) {
 // afterRebalance reports whether a member has sent a commit after another was answered, and in another generation.
 func afterRebalance(before, c Commit) bool {
 	a, b := before.Request, c.Request
-	return a.Op == "OffsetCommit" && b.Op == a.Op && b.Member != "" && !b.Late() && before.Response.Seq < b.Seq &&
+	return a.CommitsOffsetsAtOnce() && b.Op == a.Op && b.Member != "" && !b.Late() && before.Response.Seq < b.Seq &&
 		(a.Member != b.Member || a.Generation != b.Generation)
 }
 

@@ -11,7 +11,7 @@ type Commit struct {
 
 // Commits returns those of a run in the order of their requests, also those in transactions that were aborted later.
 func Commits(h *model.History) (all []Commit) {
-	for _, x := range model.Applied(model.Requests(h, "OffsetCommit", "TxnOffsetCommit")) {
+	for _, x := range model.Applied(model.Requests(h, model.OffsetCommit, model.TxnOffsetCommit)) {
 		for _, p := range x.Response.Parts {
 			if p.Err == "" && p.Offset >= 0 {
 				all = append(all, Commit{x, model.Position{Topic: p.Topic, Partition: p.Partition, Offset: p.Offset}})

@@ -28,7 +28,7 @@ type member struct {
 
 // Apply takes the next event of a run.
 func (r *Rejoin) Apply(e *model.Event) {
-	commits := e.Kind == model.Reply && e.Op == "OffsetCommit"
+	commits := e.Kind == model.Reply && e.CommitsOffsetsAtOnce()
 	if commits {
 		for who, other := range r.members {
 			other.overtaken = other.overtaken || other.paused && other.group == e.Group && who != e.Incarnation()

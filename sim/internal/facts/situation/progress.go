@@ -42,7 +42,7 @@ func (p *progress) isCommitted(id string) bool {
 
 func (p *progress) see(e *model.Event) {
 	for _, part := range e.Parts {
-		if e.Kind == model.Request && e.Op == "OffsetCommit" && e.Outcome != model.NotDone {
+		if e.Kind == model.Request && e.CommitsOffsetsAtOnce() && e.Outcome != model.NotDone {
 			p.committed[model.Position{Topic: part.Topic, Partition: part.Partition}] = part.Offset
 		}
 		for _, r := range part.Records {

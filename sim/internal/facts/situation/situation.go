@@ -139,7 +139,7 @@ func (p *Process) Rewinds(e *model.Event) bool {
 func (p *Process) Sends(e *model.Event, kinds []string) (all []Situation) {
 	r, common := &request{names: Names(e), ids: e.RecordIDs()}, Situation{Phase: p.phase, Since: p.since}
 	p.unsent[number{e.Op, e.Nth}] = r
-	p.works = p.works || len(r.ids) > 0 || e.Op == "OffsetCommit"
+	p.works = p.works || len(r.ids) > 0 || e.CommitsOffsetsAtOnce()
 	common.Topics = p.topicsOf(e, r.ids)
 	common.starts = !p.works
 	common.restarted = e.Life > 1

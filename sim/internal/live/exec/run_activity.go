@@ -77,7 +77,7 @@ func (a *programActivity) Apply(e *model.Event) {
 		a.connectedReplicas[e.Proc] = true
 	}
 	a.noteReads(e)
-	a.triedCommit = a.triedCommit || strings.HasSuffix(e.Op, "OffsetCommit")
+	a.triedCommit = a.triedCommit || e.CommitsOffsets()
 	if e.Kind == model.Exit && (strings.HasPrefix(e.Proc, programs.World) || !engine.Succeeded(e)) { // a relay may be a job
 		a.exitCount++
 	}
@@ -144,7 +144,7 @@ func (a *programActivity) patternMatchesNoTopic(all []engine.Topic) bool {
 
 // isOffsetCommitPastRecord reports whether an event is a commit that passes a record.
 func isOffsetCommitPastRecord(e *model.Event) bool {
-	return e.Kind == model.Request && e.Op == "OffsetCommit" &&
+	return e.Kind == model.Request && e.CommitsOffsetsAtOnce() &&
 		slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Offset > 0 })
 }
 

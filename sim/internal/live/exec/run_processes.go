@@ -73,7 +73,7 @@ func (p *processStates) Apply(e *model.Event, progressAt time.Duration) {
 		p.lastStartedReplica, p.newestLife = e.Proc, e.Life
 		p.startedAt = e.At
 		p.sentJoinGroup, p.isReadyForInput = false, false
-	case e.Kind == model.Request && e.Op == "OffsetCommit":
+	case e.Kind == model.Request && e.CommitsOffsetsAtOnce():
 		p.lastCommitRefusedByFault = e.Outcome == model.NotDone
 	case e.Op == "JoinGroup" && !p.sentJoinGroup:
 		p.sentJoinGroup, p.sentJoinGroupAt = true, e.At

@@ -54,7 +54,7 @@ func (a *Advance) Apply(e *model.Event) {
 		case p.Err != "":
 		case e.Proc == Feeder && e.Op == "Produce":
 			a.At, a.committed[partition] = e.At, done
-		case e.Op == "OffsetCommit" || e.Op == "TxnOffsetCommit":
+		case e.CommitsOffsets():
 			if input && p.Offset > done {
 				a.At, a.committed[partition] = e.At, p.Offset
 			}

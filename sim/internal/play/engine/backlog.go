@@ -25,7 +25,7 @@ func (b *backlog) apply(e *model.Event) {
 	case b.uncommitted == nil:
 	case isReply && e.Op == "Fetch":
 		eachID(e, func(_, id string) { b.buffered[id] = true })
-	case isReply && e.Op == "OffsetCommit":
+	case isReply && e.CommitsOffsetsAtOnce():
 		for _, p := range e.Parts {
 			at := model.Position{Topic: p.Topic, Partition: p.Partition}
 			if p.Err == "" && p.Offset >= b.uncommitted[at] {

@@ -160,7 +160,7 @@ func (c *Crossing) awaitReplica(downs []Down, now time.Duration) {
 	patience, timedOut := commitTimeout, kerr.CoordinatorNotAvailable
 	if req, ok := c.Request.(*kmsg.ProduceRequest); ok && !c.trustsLeader() {
 		patience, timedOut = time.Duration(req.TimeoutMillis)*time.Millisecond, kerr.RequestTimedOut
-	} else if c.Event.Kind != model.Request || c.Event.Op != "OffsetCommit" {
+	} else if c.Event.Kind != model.Request || !c.Event.CommitsOffsetsAtOnce() {
 		return
 	}
 	for _, d := range downs {

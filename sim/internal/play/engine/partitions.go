@@ -58,7 +58,7 @@ func denial(op string) *kerr.Error {
 	switch op {
 	case "EndTxn":
 		return kerr.TransactionalIDAuthorizationFailed
-	case "OffsetCommit", "TxnOffsetCommit":
+	case model.OffsetCommit, model.TxnOffsetCommit:
 		return kerr.GroupAuthorizationFailed
 	}
 	return kerr.TopicAuthorizationFailed

@@ -67,7 +67,7 @@ func (r *Retries) seeTopic(e *model.Event, p *model.Part) {
 			r.readers, r.parked, r.sent = make(map[string]string), make(map[model.Position]int64), make(map[[2]string]int)
 		}
 		r.readers[p.Topic] = program
-	case "OffsetCommit", "TxnOffsetCommit":
+	case model.OffsetCommit, model.TxnOffsetCommit:
 		if p.Offset > r.parked[partition] {
 			delete(r.parked, partition)
 		}

@@ -48,7 +48,7 @@ func missingInAudit(h *model.History) string {
 		case e.Kind == model.Call && e.Op == "delete":
 			excused[objectName(e.Key)] = true
 		case e.Outcome == model.NotDone || e.Err != "":
-		case e.Kind == model.Reply && e.Op == "TxnOffsetCommit":
+		case e.Kind == model.Reply && e.Op == model.TxnOffsetCommit:
 			inTransaction[e.TxnID] = partitionNames(offsetOf(e.Group), e.Parts)
 		case e.Kind == model.Reply && (e.Op == "EndTxn" || e.Op == "InitProducerID"):
 			if e.Note == "commit" {
@@ -71,7 +71,7 @@ func usedIn(e *model.Event) []string {
 	switch {
 	case e.Kind == model.Reply && (e.Op == "Produce" || e.Op == "Fetch"), e.Acks() == "0":
 		return partitionNames("the log of", e.Parts)
-	case e.Kind == model.Reply && e.Op == "OffsetCommit":
+	case e.Kind == model.Reply && e.CommitsOffsetsAtOnce():
 		return partitionNames(offsetOf(e.Group), e.Parts)
 	case e.Kind == model.Return && (e.Op == "put" || e.Op == "putif") && e.Sink == "":
 		return []string{objectName(e.Key)}

@@ -17,7 +17,7 @@ func (r *run) abort(events []model.Event) {
 		case e.Kind != model.Request || e.TxnID == "" || e.Outcome == model.NotDone:
 		case e.Op == "EndTxn":
 			delete(open, e.TxnID)
-		case e.Op == "Produce" || e.Op == "TxnOffsetCommit":
+		case e.Op == "Produce" || e.Op == model.TxnOffsetCommit:
 			open[e.TxnID] = e
 		}
 	}

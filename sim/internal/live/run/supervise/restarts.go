@@ -61,7 +61,7 @@ func (c *crashLoop) add(events []model.Event) (repeats bool) {
 			refused = e.Op
 		case e.Outcome == model.NotDone:
 			refused = e.Op + " " + e.Meaning().Sink
-		case e.Kind == model.Request && strings.HasSuffix(e.Op, "OffsetCommit"):
+		case e.Kind == model.Request && e.CommitsOffsets():
 			storesNew = true // even with the same offset: its metadata can count the tries, and a history does not have that
 		case e.Kind == model.Request && e.Op == "Produce":
 			storesNew = c.addSent(e) || storesNew || readsBack(events, e)

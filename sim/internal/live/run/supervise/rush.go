@@ -64,7 +64,7 @@ type collecting struct {
 
 func (c *collecting) apply(e *model.Event) {
 	switch {
-	case e.Proc == engine.Feeder, e.Op == "OffsetCommit":
+	case e.Proc == engine.Feeder, e.CommitsOffsetsAtOnce():
 	case e.Kind == model.Start, writes(e):
 		c.since, c.hasRecords = e.At, false
 	case e.Delivers() && !c.hasRecords:
@@ -75,7 +75,7 @@ func (c *collecting) apply(e *model.Event) {
 // onlyGoesOn reports whether an event just adds to the records that wait for a flush. Some sinks commit these at once.
 func (c *collecting) onlyGoesOn(e *model.Event) bool {
 	waitsForFlush := c.hasRecords && (c.isSlow || c.mayBeSlow && e.At-c.since > slowAfter)
-	return waitsForFlush && (e.Proc == engine.Feeder || e.Delivers() || e.Op == "OffsetCommit")
+	return waitsForFlush && (e.Proc == engine.Feeder || e.Delivers() || e.CommitsOffsetsAtOnce())
 }
 
 // rush is a time of long jumps, between two times since the run began.
