@@ -96,6 +96,10 @@ func TestReasonOfACopy(t *testing.T) {
 		{"SIGTERM, and a refused commit", both + "a1 stop, a1 refused, a1 exit, " + takeover, props.CopyAfterCrash, false},
 		{"the signal ends it at its record", start + "a1 writes r0, a1 stop, a1 dies, " + takeover, props.CopyAfterHandover, false},
 		{"the signal ends it at a later record", both + "a1 stop, a1 dies, " + takeover, props.CopyAfterHandover, true},
+		{
+			"the signal ends it, and it commits by a timer", start + "a1 writes r0, a1 stop, a1 dies, b1 joins g, b1 polls, b1 writes r0, b1 writes r1, b1 commits 2",
+			props.CopyAfterHandover, true,
+		},
 		{"it never commits", both + ends + "b1 joins g, b1 polls, b1 writes r0", props.CopyNotExplained, false},
 
 		{"a deploy", both + "a1 fault deploy, a1 joins g, " + takeover, props.CopyAfterHandover, true},

@@ -112,6 +112,11 @@ var mistakes = []mistake{
 	{"spools", cause.DeletesOnlyCopy, spools, []string{"only after each write"}, "> delete lake/pending/"},
 	{"namesByMinute", cause.NameFromClock, namesByMinute, []string{"its timestamp"}, "the time of the write"},
 	{"resumesByTime", cause.SharedPosition, resumesByTime, []string{"together with the primary key", "not sent yet"}, "the same value in seen"},
+	{"cancelsItsCommit", cause.NoLastCommit, cancelsItsCommit, []string{"a context that is not cancelled"}, "> gets SIGTERM"},
+	{"readsAlone", cause.TwoReaders, readsAlone, []string{"in one consumer group"}, "both read the partition"},
+	{"commitsBackwards", cause.MovesBack, commitsBackwards, []string{"only offsets above"}, "commits a lower offset"},
+	{"requeues", cause.PutsBack, requeues, []string{"a topic of its own"}, "tracking is at fault"},
+	{"sendsNewestRow", cause.SkipsOlder, sendsNewestRow, []string{"the oldest rows"}, "which has the same key"},
 }
 
 // slow are the mistakes that are tested only if the flag is given.

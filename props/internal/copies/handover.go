@@ -148,18 +148,29 @@ func (d redelivery) isOfFormerMember(commit mark) bool {
 
 // hadTimeBefore reports whether the first process could have committed the record when it was asked to hand over.
 func (d redelivery) hadTimeBefore(end *model.Event) bool {
-	by, at := d.first.Incarnation(), d.first.at
-	if !d.isCalmUntil(d.second.Seq) || !d.isAnswered(d.write, end) {
+	if !d.isCalmUntil(d.second.Seq) || !d.isAnswered(d.write, end) || d.first.at.Offset >= d.progressUntil(d.write, end).unfinished {
 		return false
 	}
-	p := d.progressOf(shift{by, partitionOf(at), end})
-	if at.Offset >= p.unfinished {
-		return false
-	}
-	// Without this, the commit may have been its very next step.
-	hasMovedOn := p.latest.offset > at.Offset && p.latest.Seq > d.responses[d.write.Seq].Seq
+	// A process that has not moved on may have been about to commit. But at SIGTERM, it decides itself when it ends.
 	showsAllWork := !list.Any(d.run.Sinks, func(k *baseline.Sink) bool { return k.Role == baseline.Results && !k.IDs })
-	return hasMovedOn || showsAllWork && end.Kind == model.Stop && d.endsByItself()
+	return d.movesOn(d.write, end) || showsAllWork && end.Kind == model.Stop && (d.endsByItself() || d.commitsLater())
+}
+
+// progressUntil returns that of the process of a write, in the partition of the record.
+func (d redelivery) progressUntil(write, end *model.Event) progress {
+	return d.progressOf(shift{write.Incarnation(), partitionOf(d.first.at), end})
+}
+
+// movesOn reports whether a process begins a later record of the partition, between the response to a write and an event.
+func (d redelivery) movesOn(write, end *model.Event) bool {
+	latest := d.progressUntil(write, end).latest
+	return d.isAnswered(write, end) && latest.offset > d.first.at.Offset && latest.Seq > d.responses[write.Seq].Seq
+}
+
+// commitsLater reports whether the second process shows that the program does not commit each record at once.
+func (d redelivery) commitsLater() bool {
+	commits := d.commitsPast(d.first.at, d.second.Incarnation())
+	return len(commits) > 0 && d.movesOn(d.again, commits[0].Event)
 }
 
 // endsByItself reports whether the first process has handled SIGTERM. If the signal has ended it, that is a kill.
