@@ -52,3 +52,17 @@ func TestNoPassBeforeTheCore(t *testing.T) {
 		t.Errorf("after its core, it is untested because %s", why)
 	}
 }
+
+func TestTableSaysWhereTheCopiesAre(t *testing.T) {
+	const line = "twice: the copies are in topic events"
+	rows := []Row{{"UPDATE outbox", []Cell{{Fault: "refused", Verdict: "twice", Runs: 1}}}}
+	writes := []Write{{"UPDATE outbox", Met, Met}, {"Produce events", Met, Met}}
+	for n, want := range map[int]bool{1: false, 2: true} {
+		table := &Table{Columns: []string{"refused"}, Rows: rows, Writes: writes[:n], Copied: []string{"topic events"}}
+		for _, text := range []string{table.String(), table.Brief(100)[0]} {
+			if strings.Contains(text, line) != want {
+				t.Errorf("with %d kinds of write, want the line %v:\n%s", n, want, text)
+			}
+		}
+	}
+}
