@@ -298,7 +298,9 @@ var correctPrograms = map[string]struct {
 	"sum that is not claimed": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 		addUp(false)(j, p)
 		j.Put("done/"+p.ID, "")
-	})}, "exactly once   no: see same state\n  same state     no: objects weights/*, at weights/east: Grams is 3923; without faults it is 3093\n" +
+	})}, "exactly once   no: see same state\n" +
+		"  no needless duplicates unknown: objects weights/*, at weights/east: Grams is 3923; without faults it is 3093\n" +
+		"  same state     no: objects weights/*, at weights/east: Grams is 3923; without faults it is 3093\n" +
 		"                 crash program/0 life 1 after call put 5 among \"put weights/*\"\n  at least once  held in "},
 }
 
