@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/sim/internal/drive/hop"
+	"github.com/hopcheck/hopcheck/sim/internal/live/config/options"
 	"github.com/hopcheck/hopcheck/sim/internal/live/config/projectscan/repo"
 	"github.com/hopcheck/hopcheck/sim/internal/live/config/projectscan/sample"
 	"github.com/hopcheck/hopcheck/sim/internal/live/config/projectscan/toolchains"
@@ -45,7 +47,11 @@ func (r *repository) input() []line {
 	if len(schemas) == 1 {
 		found = cmp.Or(samples.OfSchema(schemas[0]), found)
 	}
-	all = append(all, r.record(found, listeners, topics))
+	if streams := first.streams(); len(r.programs) == 1 && len(streams) > 1 {
+		all = append(all, samplesOfEach(streams))
+	} else {
+		all = append(all, r.record(found, listeners, topics))
+	}
 	switch {
 	case len(schemas) == 0 && !r.codeOf(listeners).Has(decodesAvro):
 		return all
@@ -91,6 +97,17 @@ func (r *repository) record(found sample.Sample, listeners, topics []string) lin
 		topic = topics[0]
 	}
 	return r.open("record", what+" To take a real one: kcat -C -b BROKER -t "+topic+" -c 1 -e")
+}
+
+// samplesOfEach is [repository.record] for a program with several topics.
+func samplesOfEach(topics []string) line {
+	var files []string
+	for _, topic := range topics {
+		files = append(files, topic+"="+topic+".jsonl")
+	}
+	what := "a file of samples for each topic, such as [" + strings.Join(files, ", ") + "]. " +
+		"To take real ones: kcat -C -b BROKER -t " + topics[0] + " -c 10 -e -J"
+	return line{"input", options.Mark, what}
 }
 
 func (r *repository) request(p *program, samples sample.Finder) []line {
@@ -139,8 +156,10 @@ var (
 	// These have a name in a group.
 	readsHeader = re(`(?i)headers?(?:\(\)[^\n"']{0,16})?(?:\.get\(|\[|\.lastHeader\()["']([\w.-]+)["']|@Header\((?:\w+ ?= ?)?"([\w.-]+)"`)
 	readsField  = re(`[\w)\]]\[["'](\w+)["']\]`)
-	// topicInSource has a topic that is read in a group.
-	topicInSource = re(`(?:KafkaListener\([^)]*topics ?= ?[{\[]?|(?:Event|Message)Pattern\(|KafkaConsumer\(\s*|[sS]ubscribe\((?:\[|\{\s*topics?: ?\[?)?)["']([\w.-]+)["']`)
+	// topicsInSource has a list of topics that are read in a group, and quotedTopic one of these.
+	topicsInSource = re(`(?:KafkaListener\([^)]*topics ?= ?[{\[]?|(?:Event|Message)Pattern\(|KafkaConsumer\(\s*|ConsumeTopics\(|` +
+		`[sS]ubscribe\((?:\[|(?:List\.of|Arrays\.asList)\(|\{\s*topics?: ?\[?)?)\s*((?:["'][\w.-]+["']\s*,?\s*)+)`)
+	quotedTopic = re(`["']([\w.-]+)["']`)
 )
 
 // listeners returns the file in which a program takes its records, in a slice.
@@ -150,9 +169,17 @@ func (r *repository) listeners(p *program) []string {
 	return found[:min(len(found), 1)]
 }
 
+// namedTopics returns those that the source of a program subscribes to.
+func (p *program) namedTopics() []string {
+	return repo.Unique(repo.Groups(quotedTopic, strings.Join(p.source.Groups(topicsInSource), ",")))
+}
+
+// streams returns its named topics without those that it seems to fill itself.
+func (p *program) streams() []string { return slices.DeleteFunc(p.namedTopics(), hop.OwnTopic) }
+
 // topics returns those that a program may read.
 func (p *program) topics() []string {
-	all := p.source.Groups(topicInSource)
+	all := p.namedTopics()
 	for name, value := range p.settings {
 		if strings.Contains(name, "TOPIC") && !noTopic.MatchString(value) && !ofOutput.MatchString(name) {
 			topic, _ := public.shown(name, value)

@@ -11,6 +11,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/dotenv"
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"github.com/hopcheck/hopcheck/sim/internal/live/cluster/target"
 	"github.com/hopcheck/hopcheck/sim/internal/live/config/projectscan/repo"
 )
 
@@ -267,7 +268,10 @@ func (r *repository) noteRequired(p *program) {
 	for _, value := range p.settings {
 		names = append(names, repo.Groups(requiredSetting, value)...)
 	}
-	if names = repo.Where(repo.Unique(names), func(name string) bool { return p.settings[name] == "" || strings.Contains(p.settings[name], "${") }); names != nil {
+	hasNoValue := func(name string) bool {
+		return (p.settings[name] == "" || strings.Contains(p.settings[name], "${")) && !slices.Contains(target.BrokerVariables, name)
+	}
+	if names = repo.Where(repo.Unique(names), hasNoValue); names != nil {
 		r.Note("%s seems to need these variables, which have no value here: %s.", p.name, strings.Join(names, ", "))
 	}
 	p.lacks = names

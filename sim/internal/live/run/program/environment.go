@@ -11,11 +11,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/live/cluster/target"
 )
 
-// brokerNames are the variables that programs read most.
-var brokerNames = []string{
-	"KAFKA_BOOTSTRAP_SERVERS", "BOOTSTRAP_SERVERS", "KAFKA_BROKERS", "SPRING_KAFKA_BOOTSTRAP_SERVERS",
-}
-
 // The address of a broker may follow "kafka+ssl://user:secret@", or the name of a listener, as in "PLAINTEXT://".
 const (
 	beforeBroker  = `(?:(?:kafka[\w+]*|(?:sasl_)?(?:ssl|plaintext)|[A-Z][A-Z_]*)://(?:[^/@\s]*@)?)?`
@@ -48,7 +43,7 @@ func withBroker(variable, broker string) string {
 // the AWS SDKs find our object store. Of two values for a name, the last one counts.
 func environment(own []string, broker, store string) []string {
 	all := slices.Clone(own)
-	for _, name := range brokerNames {
+	for _, name := range target.BrokerVariables {
 		all = append(all, name+"="+broker)
 	}
 	host, port, _ := net.SplitHostPort(broker)
