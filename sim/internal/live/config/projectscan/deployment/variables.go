@@ -11,36 +11,36 @@ var hasConfigMap = re(`kind"?\s*:\s*["']?ConfigMap\b`)
 type configMaps map[string]map[string]string
 
 // add takes the ConfigMaps among some resources. A value is unknown if two with the same name disagree about it.
-func (all configMaps) add(resources []object) {
+func (data configMaps) add(resources []object) {
 	for _, resource := range resources {
 		if asText(resource["kind"]) != "ConfigMap" {
 			continue
 		}
 		name := asText(at(resource, "metadata", "name"))
-		if all[name] == nil {
-			all[name] = make(map[string]string)
+		if data[name] == nil {
+			data[name] = make(map[string]string)
 		}
 		for key, value := range asObject(resource["data"]) {
-			if earlier, found := all[name][key]; found && earlier != asText(value) {
+			if earlier, found := data[name][key]; found && earlier != asText(value) {
 				value = Unknown
 			}
-			all[name][key] = asText(value)
+			data[name][key] = asText(value)
 		}
 	}
 }
 
 // variablesOf returns those of a container. As in Kubernetes, env replaces envFrom, and a later source an earlier one.
-func (all configMaps) variablesOf(container object) map[string]string {
+func (data configMaps) variablesOf(container object) map[string]string {
 	variables := make(map[string]string)
 	for _, source := range asList(container["envFrom"]) {
-		for key, value := range all[asText(at(source, "configMapRef", "name"))] {
+		for key, value := range data[asText(at(source, "configMapRef", "name"))] {
 			variables[asText(at(source, "prefix"))+key] = value
 		}
 	}
 	for _, variable := range asList(container["env"]) {
 		if source := at(variable, "valueFrom"); source != nil {
 			reference := at(source, "configMapKeyRef")
-			value, found := all[asText(at(reference, "name"))][asText(at(reference, "key"))]
+			value, found := data[asText(at(reference, "name"))][asText(at(reference, "key"))]
 			if !found {
 				value = Unknown
 			}
@@ -51,11 +51,11 @@ func (all configMaps) variablesOf(container object) map[string]string {
 	return variables
 }
 
-func (all configMaps) unreadBy(container object) (sources []string) {
+func (data configMaps) unreadBy(container object) (sources []string) {
 	for _, source := range asList(container["envFrom"]) {
 		if name := asText(at(source, "configMapRef", "name")); at(source, "secretRef") != nil {
 			sources = append(sources, "a Secret")
-		} else if all[name] == nil {
+		} else if data[name] == nil {
 			sources = append(sources, "a ConfigMap that was not found")
 		}
 	}
