@@ -3,6 +3,7 @@ package claims
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/props"
@@ -37,7 +38,7 @@ func QuestionLines(open []props.Question, asFlags func([]props.Correction) strin
 			text += "\n" + q.Hint
 		}
 	}
-	if text != "" {
+	if slices.ContainsFunc(open, ruleMayAnswer) {
 		text += "\nOr say what is right in a rule. See: " + manual.Command(RulesPage)
 	}
 	return text

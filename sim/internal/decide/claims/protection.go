@@ -25,7 +25,7 @@ func (b *Behaviour) Protect(found protect.Findings) {
 	switch {
 	case !b.StatesOnlyRules:
 	case found.RulesSuffice:
-		b.Claims, b.FirstQuestions = nil, nil
+		b.Claims, b.FirstQuestions = nil, slices.DeleteFunc(b.FirstQuestions, ruleMayAnswer)
 	case b.UsesBaseline():
 		b.Ruled = found.Ruled
 	}

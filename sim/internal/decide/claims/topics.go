@@ -31,6 +31,9 @@ func topicAskedBy(q props.Question) string {
 	return q.Yes[0].Input
 }
 
+// ruleMayAnswer is false for a [TopicQuestion]: no rule covers a handler that never runs.
+func ruleMayAnswer(q props.Question) bool { return topicAskedBy(q) == "" }
+
 // RecordCounts counts records over all runs. Records are those that need a result with their ID, and the others are among them.
 type RecordCounts struct {
 	Records  int `json:"records"`

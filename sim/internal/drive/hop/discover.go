@@ -120,7 +120,9 @@ func withProperties(f Found) Found {
 		}
 	}
 	for _, topic := range b.UnfedTopics {
-		b.FirstQuestions = append(b.FirstQuestions, claims.TopicQuestion(topic, scenario.TopicRisk+topic))
+		if !f.Hop.Replays {
+			b.FirstQuestions = append(b.FirstQuestions, claims.TopicQuestion(topic, scenario.TopicRisk+topic))
+		}
 	}
 	w.Properties, w.Measured = b.Properties()
 	w.Hop.TimePerRecord = b.InputProfile.TimePerRecord

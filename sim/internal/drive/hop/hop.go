@@ -24,6 +24,8 @@ import (
 // Hop is a program under test: what the user has stated, with the defaults, and with what discovery has found out about its input.
 type Hop struct {
 	Settings
+	// Replays says that only one schedule is played. That covers little, so a topic without input is no question.
+	Replays bool
 
 	// These follow from the settings.
 

@@ -82,7 +82,8 @@ func (d *programBehaviorDiscoverer) discoverInputAndSinks(ctx context.Context) e
 	d.discovered.WriteTimeout = discoveryWriteTimeout
 	d.discovered.RequestPort = cmp.Or(d.discovered.RequestPort, config.Port)
 	d.histories, d.postponed = nil, nil
-	found, err := hop.Hop{Settings: config.Hop}.DiscoverWith(programs.World, func(w scenario.World, pace input.Pace) (h *model.History, err error) {
+	stated := hop.Hop{Settings: config.Hop, Replays: config.hasFlag("schedule")}
+	found, err := stated.DiscoverWith(programs.World, func(w scenario.World, pace input.Pace) (h *model.History, err error) {
 		switch pace {
 		case input.UsualPace:
 			h, err = d.playAtDefaultInputPace(ctx, w)
