@@ -141,6 +141,20 @@ func TestCopyBehindAnUnfinishedRecordIsExcused(t *testing.T) {
 	}
 }
 
+// A rebalance at each start repeats the same record in each run without faults. That must not make two rows its right number.
+func TestCopyInEachRunWithoutFaultsIsNotLearnt(t *testing.T) {
+	const again = "a1 joins g, a1 polls, a1 writes r0, a1 joins g, a1 polls, a1 writes r0, a1 writes r1, a1 commits 2"
+	const once = "a1 joins g, a1 polls, a1 writes r0, a1 writes r0, a1 writes r1, a1 commits 2"
+	for script, want := range map[string]int{again: 1, once: 0} {
+		h, _ := copiesRun(t, script)
+		d := props.Delivery{Topic: "orders", Group: "g"}
+		d.Reference = d.Learn(h, h)
+		if got := props.Duplicate(d).Check(h); len(got) != want {
+			t.Errorf("%s: got %v, want %d findings", script, got, want)
+		}
+	}
+}
+
 func TestNeedlessDuplicateHasItsHistories(t *testing.T) {
 	const witness = "record orders/0@0 has 2 effects in topic sink: sink/0@0 and sink/0@1. " +
 		"p/0 and p/1 both read the partition, and no consumer group divides the work between them"

@@ -8,6 +8,33 @@ import (
 	"github.com/hopcheck/hopcheck/props/internal/list"
 )
 
+// withoutCopies returns the rows of a record without those that its further fetches may have caused: they are equal to another one.
+func (x sample) withoutCopies(sink string) (distinct []fields) {
+	rows := x.rows(sink)
+	if !x.again() {
+		return rows
+	}
+	for _, one := range rows {
+		if !slices.ContainsFunc(distinct, func(other fields) bool { return maps.Equal(one, other) }) {
+			distinct = append(distinct, one)
+		}
+	}
+	if len(rows) > len(distinct)*len(x.rec.Fetches()) {
+		return rows
+	}
+	return distinct
+}
+
+// mostWithoutCopies returns the most rows of any record that has no such copies.
+func (l lesson) mostWithoutCopies() (most int) {
+	for _, x := range slices.Concat(l.samples...) {
+		if n := x.run.Sink(l.name).Count(x.rec); n > most && len(x.withoutCopies(l.name)) == n {
+			most = n
+		}
+	}
+	return most
+}
+
 // agreedWithoutDuplicates returns a sum or a count of rows without IDs that differs only in runs with duplicates, or else nil.
 // If a rebalance makes 11 payments of 8 in one run without faults, the other runs still show that 5 are too few.
 func (l lesson) agreedWithoutDuplicates(states []State, name string) measure {

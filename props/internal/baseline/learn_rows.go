@@ -36,6 +36,7 @@ func (l lesson) findRows() {
 		l.Least = Unlimited
 	}
 	count := func(x sample) int { return x.run.Sink(l.name).Count(x.rec) }
+	usual := l.mostWithoutCopies()
 	var all []fields
 	for rank, samples := range l.samples {
 		if samples == nil {
@@ -43,6 +44,9 @@ func (l lesson) findRows() {
 		}
 		fewest := slices.MinFunc(samples, func(a, b sample) int { return count(a) - count(b) })
 		want := fewest.rows(l.name)
+		if usual > 0 && len(want) > usual && len(fewest.withoutCopies(l.name)) <= usual { // it has come again in each run
+			want = fewest.withoutCopies(l.name)
+		}
 		for _, x := range samples {
 			got := x.rows(l.name)
 			if len(got) > len(want) && len(want) > 0 && x.again() || x.rec.Resent != nil {
