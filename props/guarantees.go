@@ -16,6 +16,9 @@ const SameStateClaim = explain.SameState
 // have each event only once.
 const OncePerEventClaim = "once per event"
 
+// AtMostOnceClaim is the claim in [Delivery].Claims that forbids copies, and allows losses.
+const AtMostOnceClaim = "at most once"
+
 // property returns one whose findings come from the last stage of the judge.
 func (d Delivery) property(kind Kind, find func(*baseline.Run) []explain.Finding, says, holds, breaks string) Property {
 	return Property{Name: kind.Of(d.Subject()), Says: says, Topics: d.Topics(), Holds: holds, Breaks: breaks, Check: func(h *model.History) []Broken {

@@ -7,11 +7,11 @@ type Claim string
 
 // The claims.
 const (
-	AtLeastOnce Claim = "at least once" // no record is lost
-	AtMostOnce  Claim = "at most once"  // no record has an effect twice
-	ExactlyOnce Claim = "exactly once"  // both
-	InOrder     Claim = "in order"      // effects of records with the same key have the order of the records
-	LatestWins  Claim = "latest wins"   // the last effect of each key belongs to its last record
+	AtLeastOnce Claim = "at least once"       // no record is lost
+	AtMostOnce  Claim = props.AtMostOnceClaim // no record has an effect twice
+	ExactlyOnce Claim = "exactly once"        // both
+	InOrder     Claim = "in order"            // effects of records with the same key have the order of the records
+	LatestWins  Claim = "latest wins"         // the last effect of each key belongs to its last record
 
 	// SameState claims that sums, counts and other values end as in a run without faults. For sinks without IDs it is
 	// part of ExactlyOnce, and if no sink has IDs, of AtLeastOnce.

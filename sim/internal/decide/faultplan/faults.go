@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/facts/replication"
 	"github.com/hopcheck/hopcheck/sim/internal/facts/situation"
 	"github.com/hopcheck/hopcheck/sim/internal/servers/serve"
@@ -151,6 +152,12 @@ func (t target) mayViolateConstraint() bool {
 // hasCredentials reports whether the request is one for the input to a web service, and says who sends it.
 func (t target) hasCredentials() bool {
 	return t.stake >= withInput && strings.HasPrefix(t.Setting, model.CredentialsSetting)
+}
+
+// mustNotRepeat reports whether the program claims that it repeats no record, and may lose some. It then commits first, so no kill shows a
+// copy.
+func (t target) mustNotRepeat() bool {
+	return t.CommitsOffsetsAtOnce() && slices.Contains(t.plan.namer.delivery.Claims, props.AtMostOnceClaim)
 }
 
 // locks reports whether the request is a query that can wait for a lock.

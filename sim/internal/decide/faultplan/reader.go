@@ -20,6 +20,9 @@ func NewReader(o Options, baseline *model.History) Reader {
 	return Reader{o, delivery}
 }
 
+// HasSeveralTopics reports whether several topics get input.
+func (r Reader) HasSeveralTopics() bool { return len(r.delivery.Streams)+len(r.delivery.Joins) > 0 }
+
 // Request is a write, a commit or a read of a program.
 type Request struct{ at target }
 

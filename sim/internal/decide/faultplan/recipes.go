@@ -294,6 +294,11 @@ var recipes = append([]recipe{
 		column: noResponse, level: single, of: writes | commits, faults: lateResponse,
 		lasts: 70 * time.Second, fits: target.takesEffect,
 	},
+	// The client gives a commit up, and goes on. Then that commit moves the offset back, and a restart repeats what it has passed.
+	{
+		column: late, level: extra, of: commits, faults: "delay $me $event by $time; stop $me at $event plus $after",
+		lasts: 70 * time.Second, at: first, fits: target.mustNotRepeat,
+	},
 
 	// A program may go on with a part of its state if it cannot read all in time.
 	{

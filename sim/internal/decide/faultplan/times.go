@@ -41,13 +41,13 @@ func (o Options) timeOf(r *recipe, long bool) time.Duration {
 	return o.atMost(r.lasts)
 }
 
-// text returns the lines of a recipe. All placeholders but $time and $half are still in them.
+// text returns the lines of a recipe. All placeholders but $time, $half and $after are still in them.
 func (o Options) text(r *recipe, long bool) string {
 	text, lasts := r.faults, o.timeOf(r, long)
 	if o.waits() && !long || lasts < r.lasts {
 		text = cmp.Or(r.quick, text)
 	}
-	return strings.ReplaceAll(strings.ReplaceAll(text, "$time", lasts.String()), "$half", (lasts / 2).String())
+	return strings.NewReplacer("$time", lasts.String(), "$half", (lasts / 2).String(), "$after", (lasts + commitMargin).String()).Replace(text)
 }
 
 // hasLong reports whether a recipe needs a long trial.

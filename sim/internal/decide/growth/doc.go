@@ -7,5 +7,6 @@
 // # Reading order
 //
 // search.go: the turns, and blind children. aim.go: aimed ones, with targets.go and repeat.go. chains.go: sequences of failures of one
-// request. parent.go: what is kept of a run, with marks.go. moves.go: the faults that a child can get; a new one is a row there.
+// request. seeds.go: deploys with other seeds.
+// parent.go: what is kept of a run, with marks.go. moves.go: the faults that a child can get; a new one is a row there.
 package growth

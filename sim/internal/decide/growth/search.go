@@ -22,13 +22,14 @@ type Options struct {
 // Search has the parents so far. The same parents in the same order, and the same choices, give the same children.
 type Search struct {
 	Options
-	parents []*Parent       // for blind children: one for each way in which runs have gone
-	ways    map[uint64]bool // see [wayOf]
-	played  map[uint64]bool // the schedules that are known or chosen
-	targets targets
-	repeats repeats
-	chains  chains
-	turn    int
+	parents  []*Parent       // for blind children: one for each way in which runs have gone
+	ways     map[uint64]bool // see [wayOf]
+	played   map[uint64]bool // the schedules that are known or chosen
+	targets  targets
+	repeats  repeats
+	chains   chains
+	reseeded reseeded
+	turn     int
 }
 
 const (
@@ -45,7 +46,7 @@ func New(o Options) *Search {
 	return &Search{
 		Options: o, ways: map[uint64]bool{}, played: map[uint64]bool{}, repeats: repeats{known: map[repeat]bool{}},
 		targets: targets{byVariant: map[variant]*target{}, features: map[string]*feature{}},
-		chains:  chains{growing: map[uint64]chain{}},
+		chains:  chains{growing: map[uint64]chain{}}, reseeded: reseeded{seeds: map[uint64]bool{}},
 	}
 }
 
@@ -58,6 +59,9 @@ func (s *Search) Learn(p *Parent) {
 	s.targets.learn(p)
 	s.repeats.learn(p)
 	s.learnChains(p)
+	if s.Reader.HasSeveralTopics() {
+		s.reseeded.learn(p)
+	}
 	if way := wayOf(p); !s.ways[way] && len(p.Later) > 0 && steps(p.Schedule.Faults) < mostSteps {
 		s.ways[way] = true
 		if len(s.parents) < mostParents {
@@ -84,6 +88,9 @@ func (s *Search) Next(c schedule.Chooser) (schedule.Schedule, bool) {
 		if child, ok := s.nextChain(); ok {
 			return child, true
 		}
+	}
+	if child, ok := s.nextReseeded(); ok {
+		return child, true
 	}
 	for try := 0; try < mostTries && len(s.parents) > 0; try++ {
 		if child, ok := s.blind(c); ok {

@@ -48,6 +48,10 @@ func (f *Failure) Risk() (name, why string) {
 	if byError && slices.ContainsFunc(f.Schedule.Faults, scenario.Fences) && props.KindOf(f.Property) == props.KindLost {
 		return scenario.FencingRisk, "The broker has aborted the transaction, as it does after transaction.timeout.ms. Process its records again."
 	}
+	isDelay := func(f schedule.Fault) bool { return f.Action.Do == schedule.Delay }
+	if f.Story != nil && f.Story.Cause != nil && f.Story.Cause.Name == cause.MovesBack && slices.ContainsFunc(f.Schedule.Faults, isDelay) {
+		return "delay", "A commit reached its broker after the client had given it up."
+	}
 	if slices.ContainsFunc(f.Schedule.Faults, scenario.StrikesSuccessor) {
 		return faultplan.RecoveryRisk, "A further fault struck the process that had restarted or taken over."
 	}

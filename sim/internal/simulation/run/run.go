@@ -399,6 +399,8 @@ func (r *run) drive() bool {
 			}
 			if g.healed {
 				wait = max(wait, g.start.Add(r.rejoin.Until()).Sub(drainedAt))
+			} else if untilStop := g.start.Add(g.stopsUntil).Sub(drainedAt); untilStop > wait {
+				wait = untilStop + engine.Quiet // for another replica to take over
 			}
 			next = earlier(next, drainedAt.Add(wait))
 		}
