@@ -49,7 +49,7 @@ func KeepGoing() Option { return func(c *campaign.Campaign) { c.KeepGoing = true
 // For runs a campaign for so long, in real time. The flag -hopcheck.for overrides it.
 func For(d time.Duration) Option { return func(c *campaign.Campaign) { c.For = d } }
 
-// Workers sets how many processes share a long campaign. Each runs the test from its beginning. Use 1 if they would
+// Workers sets how many processes share a campaign that lasts more than a few seconds. Each runs the test from its beginning. Use 1 if they would
 // disturb each other, as by a file. The default is one for each core.
 func Workers(n int) Option { return func(c *campaign.Campaign) { c.Workers = n } }
 

@@ -370,6 +370,9 @@ func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 	return pending
 }
 
+// Upcoming returns the trials that [Plan.Next] would give next in a simulation, if the runs until then added none. Call it after Next.
+func (p *Plan) Upcoming(n int) []*Trial { return p.queue[:min(n, len(p.queue))] }
+
 // Done enters the run of a trial into the table, and plans trials for the new kinds of request in it. It returns the
 // cells for which the run counts.
 func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {

@@ -165,12 +165,12 @@ func (c Campaign) runSteps(p *schedulePlayer, builder *reportBuilder, results *s
 	}
 	results.baseline = baseline
 
-	random := c.newRandomSchedules(p, baseline)
-	found, err := c.fillFaultTable(builder, random, table)
+	jobs := c.newJobRunner(c.newRandomSchedules(p, baseline))
+	found, err := c.fillFaultTable(builder, jobs, table)
 	if found == nil && err == nil {
-		found, err = c.runRandomSchedules(builder, random)
-	} else {
-		c.skipRandomSchedules(builder, random)
+		found, err = c.runRandomSchedules(builder, jobs)
+	} else if p.runner.Exact {
+		jobs.setPlannedScheduleCount(builder.report, 0, 0)
 	}
 	c.WorkerPool.Close()
 	if err != nil {

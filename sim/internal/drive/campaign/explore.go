@@ -44,7 +44,7 @@ func (c Campaign) runEnumerated(p *schedulePlayer, builder *reportBuilder) (*Fai
 	builder.report.Events = eventKinds(p.world.Alphabet(res.History))
 	found := builder.addRunAndNoteFinding(s, res)
 	if found == nil {
-		found, err = c.newBatchRunner(c.newRandomSchedules(p, baselineRuns{firstResult: res}), 0).runAll(builder)
+		found, err = c.newJobRunner(c.newRandomSchedules(p, baselineRuns{firstResult: res})).runBatches(builder, 0)
 	}
 	c.WorkerPool.Close()
 	if found == nil || err != nil {

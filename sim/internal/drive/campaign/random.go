@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"pgregory.net/rapid"
@@ -24,19 +25,15 @@ const DefaultSchedules, minRandomSchedules = 100, 30
 const freshOneIn = 5
 
 // runRandomSchedules plays the schedules that follow the table, until one breaks a property.
-func (c Campaign) runRandomSchedules(builder *reportBuilder, random *randomSchedules) (*finding, error) {
-	n := c.countRandomSchedules(builder, random)
-	if random.player.runner.Exact && c.RunsInBatches() {
-		return c.newBatchRunner(random, n).runAll(builder)
+func (c Campaign) runRandomSchedules(builder *reportBuilder, jobs *jobRunner) (*finding, error) {
+	n := c.countRandomSchedules(builder, jobs.random)
+	if n < math.MaxInt/2 {
+		builder.report.Expected = builder.report.Schedules + n
 	}
-	return random.run(builder, n)
-}
-
-// skipRandomSchedules shows in the report of a long campaign that no schedules follow the table.
-func (c Campaign) skipRandomSchedules(builder *reportBuilder, random *randomSchedules) {
-	if random.player.runner.Exact && c.RunsInBatches() {
-		c.newBatchRunner(random, 0).setPlannedScheduleCount(builder.report, 0)
+	if jobs.player.runner.Exact {
+		return jobs.runBatches(builder, n)
 	}
+	return jobs.random.run(builder, n)
 }
 
 // hasRandomSchedules reports whether any may follow the table.
@@ -47,15 +44,19 @@ func (c Campaign) hasRandomSchedules(p *schedulePlayer) bool {
 // countRandomSchedules returns how many random schedules the campaign would run now. By default that grows with the table,
 // because a program with more kinds of request has more ways to fail.
 func (c Campaign) countRandomSchedules(builder *reportBuilder, random *randomSchedules) int {
-	switch ran := builder.report.Schedules; {
+	switch {
 	case !c.hasRandomSchedules(random.player) || len(random.faultOptions().Verbs) == 0:
 		return 0
 	case c.Schedules > 0 || c.For > 0:
 		return builder.schedulesLeft()
 	default:
-		atLeast := cmp.Or(c.Shard.Share(c.AtLeast), DefaultSchedules)
-		return min(builder.schedulesLeft(), max(minRandomSchedules+ran, atLeast-ran))
+		return min(builder.schedulesLeft(), c.usualRandomSchedules(builder.report.Schedules))
 	}
+}
+
+// usualRandomSchedules returns how many follow a table with so many runs, if the campaign has no limit.
+func (c Campaign) usualRandomSchedules(table int) int {
+	return max(minRandomSchedules+table, cmp.Or(c.Shard.Share(c.AtLeast), DefaultSchedules)-table)
 }
 
 // randomSchedules draws schedules, and learns from runs.

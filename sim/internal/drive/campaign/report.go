@@ -54,6 +54,8 @@ type Report struct {
 	Branches branches.Counts `json:"branches,omitempty"`
 	// Planned is how many schedules the table needs, as far as that is known. It grows with each new kind of request.
 	Planned int `json:"planned,omitempty"`
+	// Expected is an estimate of all schedules, with the random ones, or 0. It is for Progress.
+	Expected int `json:"-"`
 	// Queued are the schedules that the table still needs, as far as they are known. It is set for Progress if runs are not exact.
 	Queued []schedule.Schedule `json:"-"`
 	// Missed counts the faults that did not strike, because their event did not come.

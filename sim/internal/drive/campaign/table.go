@@ -45,10 +45,10 @@ func (c Campaign) separatePlan(p *schedulePlayer, baseline baselineRuns) *faultp
 }
 
 // fillFaultTable runs the schedules of the table. It returns the campaign's first finding, which may be that of the baseline, or nil.
-func (c Campaign) fillFaultTable(builder *reportBuilder, random *randomSchedules, table *faultTable) (*finding, error) {
-	p, baseline := random.player, random.baseline
+func (c Campaign) fillFaultTable(builder *reportBuilder, jobs *jobRunner, table *faultTable) (*finding, error) {
+	p, baseline := jobs.player, jobs.random.baseline
 	filler := &faultTableFiller{
-		player: p, reportBuilder: builder, table: table, random: random,
+		player: p, reportBuilder: builder, table: table, jobs: jobs,
 		baseline: baseline.histories, keepGoing: c.KeepGoing, finding: baseline.finding,
 	}
 	if f := baseline.finding; f != nil {
@@ -67,7 +67,7 @@ func (c Campaign) fillFaultTable(builder *reportBuilder, random *randomSchedules
 	// mistakes show only with others.
 	const oneRandomIn = 5
 	reservedForRandom := 0
-	if p.runner.Exact && c.countRandomSchedules(builder, random) > 0 {
+	if p.runner.Exact && c.countRandomSchedules(builder, jobs.random) > 0 {
 		reservedForRandom = c.Shard.Share(c.Schedules) / oneRandomIn
 	}
 	if err := filler.runPlan(reservedForRandom); err != nil {
@@ -85,7 +85,7 @@ type faultTableFiller struct {
 	player        *schedulePlayer
 	reportBuilder *reportBuilder
 	table         *faultTable
-	random        *randomSchedules // it learns from each run
+	jobs          *jobRunner // its search learns from each run
 	baseline      []*model.History
 	keepGoing     bool
 	finding       *finding // nil until a run fails
@@ -96,16 +96,37 @@ func (f *faultTableFiller) runPlan(reservedForRandom int) error {
 	for f.shouldContinue(reservedForRandom) {
 		f.beginLongFaults()
 		next := f.table.plan.Next(pending, min(f.reportBuilder.schedulesLeft(), f.player.maxConcurrentRuns()))
+		ahead := f.resultOfWorker(next)
+		if ahead.Report != nil && ahead.Outcome != nil {
+			f.addHeldTrial(next[0], ahead)
+			continue
+		}
 		ended, stillPending, err := f.player.playTrials(next)
 		if err != nil {
 			return err
 		}
 		pending = stillPending
 		for _, played := range ended {
-			f.addTrialResult(played)
+			if f.addTrialResult(played); len(played.result.Broken) == 0 && ahead.Broken != "" {
+				return ahead.errKeepsState()
+			}
 		}
 	}
 	return nil
+}
+
+// resultOfWorker offers the trials that are likely to come soon, and returns the result of the next one, or the zero value.
+func (f *faultTableFiller) resultOfWorker(next []*faultplan.Trial) jobResult {
+	const trialsPerProcess = 3
+	workers := f.jobs.countWorkers()
+	if workers == 0 || len(next) != 1 {
+		return jobResult{}
+	}
+	jobOf := func(t *faultplan.Trial) job { return job{Schedules: []schedule.Schedule{t.Schedule}, IsTrial: true} }
+	for _, t := range f.table.plan.Upcoming(trialsPerProcess * (1 + workers)) {
+		f.jobs.offer(jobOf(t), f.reportBuilder.report)
+	}
+	return f.jobs.resultOf(jobOf(next[0]))
 }
 
 // shouldContinue reports whether the table gets another run. It may use the schedules that are reserved for random ones only if it
@@ -137,25 +158,40 @@ func (f *faultTableFiller) beginLongFaults() {
 
 // addTrialResult puts a run into the table and the report.
 func (f *faultTableFiller) addTrialResult(played playedTrial) {
-	s := played.trial.Schedule
-	res := played.result
-	table := f.table
-	builder := f.reportBuilder
-	report := f.reportBuilder.report
-	cells := table.plan.Done(played.trial, outcomeForPlan(res, f.player.world, builder.tally))
-	if len(res.Broken) > 0 {
-		report.FailedCells = append(report.FailedCells, played.trial.Way())
-	} else if len(s.Faults) == 0 && s.Input == schedule.Backlog {
-		table.survivedBacklog = true
-	}
-	report.Planned = report.Schedules + 1 + table.plan.Left() // this run is not counted yet
-	if !f.player.runner.Exact {                               // for Progress. A simulation would spend too much of its time here
-		report.Table = table.plan.Table()
-		report.Queued = table.plan.Queued()
-	}
+	s, res := played.trial.Schedule, played.result
+	cells := f.enter(played.trial, outcomeForPlan(res, f.player.world, f.reportBuilder.tally))
 	f.countRunAndNoteFinding(s, res)
 	f.addProblems(s, res, cells)
-	f.random.learn(f.random.parentOf(s, res))
+	f.jobs.random.learn(f.jobs.random.parentOf(s, res))
+}
+
+// addHeldTrial is addTrialResult for one that was run as a job.
+func (f *faultTableFiller) addHeldTrial(t *faultplan.Trial, result jobResult) {
+	h := result.Outcome.History
+	f.enter(t, *result.Outcome)
+	if f.finding == nil && weakAcks(h) != "" {
+		f.table.survivedWeakAcksLostWrite = true
+	}
+	f.reportBuilder.clientSettings.See(h)
+	f.jobs.addJob(f.reportBuilder, result)
+}
+
+// enter tells the plan what a trial has shown, and returns the cells for which it counts.
+func (f *faultTableFiller) enter(t *faultplan.Trial, o faultplan.Outcome) []faultplan.Cell {
+	plan, report := f.table.plan, f.reportBuilder.report
+	cells := plan.Done(t, o)
+	if len(o.Broken) > 0 {
+		report.FailedCells = append(report.FailedCells, t.Way())
+	} else if len(t.Schedule.Faults) == 0 && t.Schedule.Input == schedule.Backlog {
+		f.table.survivedBacklog = true
+	}
+	report.Planned = report.Schedules + 1 + plan.Left() // this run is not counted yet
+	if c := f.jobs.campaign; f.player.runner.Exact {
+		report.Expected = cmp.Or(c.Shard.Share(c.Schedules), report.Planned+c.usualRandomSchedules(report.Planned))
+	} else { // for Progress. A simulation would spend too much of its time here
+		report.Table, report.Queued = plan.Table(), plan.Queued()
+	}
+	return cells
 }
 
 // countRunAndNoteFinding adds a run to the report. Its failure becomes the finding of the table, or a postponed one.

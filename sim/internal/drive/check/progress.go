@@ -49,8 +49,8 @@ func (c testCampaign) newProgressPrinter(test string) func(*campaign.Report) boo
 
 // timeLeft estimates how much longer a campaign runs. It returns 0 if that is not known.
 func (c testCampaign) timeLeft(r *campaign.Report, took time.Duration) (left time.Duration) {
-	if r.Planned > r.Schedules {
-		left = time.Duration(float64(took) * float64(r.Planned-r.Schedules) / float64(r.Schedules))
+	if all := max(r.Planned, r.Expected); all > r.Schedules {
+		left = time.Duration(float64(took) * float64(all-r.Schedules) / float64(r.Schedules))
 	}
 	endsOnlyByTime := c.Schedules == 0 && !c.EveryFault
 	timeLimitComesFirst := left == 0 || c.For-took < left || endsOnlyByTime

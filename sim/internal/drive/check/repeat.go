@@ -46,7 +46,7 @@ func (c testCampaign) seedCommand(test string) string {
 	if testing.Short() {
 		words = append(words, "-short")
 	}
-	if c.RunsInBatches() {
+	if c.IsLong() {
 		words = append(words, "-timeout=0")
 	}
 	return strings.Join(words, " ")

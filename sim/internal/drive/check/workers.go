@@ -3,16 +3,17 @@ package check
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/hopcheck/hopcheck/sim/internal/drive/campaign"
 	"github.com/hopcheck/hopcheck/sim/internal/drive/workerpool"
 	"github.com/hopcheck/hopcheck/sim/internal/util/testbinary"
 )
 
-// This file shares a long campaign among processes, because one process plays only one simulated run at a time.
+// This file shares a campaign among processes, because one process plays only one simulated run at a time.
 // The main process starts the test binary again for each worker, and names the campaign: "the second one of TestBill".
-// A worker runs that test from its beginning, and leaves out other campaigns. At the named one, it plays batches of schedules
-// for the main process (see campaign/batches.go), and then skips the rest of the test. Only the main process gives a verdict.
+// A worker runs that test from its beginning, and leaves out other campaigns. At the named one, it plays schedules
+// for the main process (see campaign/jobs.go), and then skips the rest of the test. Only the main process gives a verdict.
 
 // campaignsBegun counts the campaigns of each running test. A worker finds its campaign by that number.
 var campaignsBegun = make(map[*testing.T]int)
@@ -29,7 +30,7 @@ func isWorkerForOtherCampaign(t *testing.T) bool {
 	return pool != nil && (pool.Test != t.Name() || pool.Nth != campaignsBegun[t])
 }
 
-// workAndSkipIfWorker does nothing in the main process. In a worker it plays batches, and then skips the test, so it does not return.
+// workAndSkipIfWorker does nothing in the main process. In a worker it plays jobs, and then skips the test, so it does not return.
 func (test *watchedTest) workAndSkipIfWorker(c testCampaign) {
 	c.WorkerPool = workerpool.ParentPoolIfWorker()
 	if c.WorkerPool == nil {
@@ -46,28 +47,54 @@ func (test *watchedTest) workAndSkipIfWorker(c testCampaign) {
 	test.t.SkipNow()
 }
 
-// runWithWorkers is [campaign.Campaign.Run] in the main process. A long campaign gets workers and a progress line, unless the test
-// follows the progress itself.
+// runWithWorkers is [campaign.Campaign.Run] in the main process. A test that lasts gets workers and a progress line, unless it follows the
+// progress itself.
 func (c testCampaign) runWithWorkers(t *testing.T) (*campaign.Report, error) {
-	if isLong := c.RunsInBatches() || c.World.Hop.Timing.IsSlow(); !isLong || c.Progress != nil {
+	if c.Progress != nil {
 		return c.Run(t)
 	}
-	c.Workers = c.UsefulProcesses()
-	measuresCoverage := testing.CoverMode() != "" // the runs of a worker would not count for it
-	if c.Workers > 1 && !measuresCoverage {
+	if c.IsLong() || c.World.Hop.Timing.IsSlow() {
+		c.Asked = newQuestionPrinter(t.Name())
+	}
+	c.Progress = c.newProgressPrinter(t.Name())
+	if measuresCoverage := testing.CoverMode() != ""; c.Workers > 1 && !measuresCoverage { // the runs of a worker would not count for it
 		args := append(workerpool.TestArguments(t.Name()), fmt.Sprint("-hopcheck.seed=", c.Seed))
-		var err error
-		c.WorkerPool, err = workerpool.Start(workerpool.Task{Test: t.Name(), Nth: campaignsBegun[t]}, c.Workers-1, args, nil)
-		defer c.WorkerPool.Close()
+		pool, err := workerpool.Start(workerpool.Task{Test: t.Name(), Nth: campaignsBegun[t]}, 0, args, nil)
+		defer pool.Close()
 		if err != nil {
 			t.Logf("hopcheck: not all cores are used: %v", err)
+		} else {
+			c.WorkerPool = pool
+			c.Progress = c.startingWorkers(t)
 		}
 	}
-	c.Asked = newQuestionPrinter(t.Name())
-	c.Progress = c.newProgressPrinter(t.Name())
 	report, err := c.Run(t)
 	if err != nil || report.Failure != nil || report.Interrupted != nil {
 		return report, err
 	}
 	return report, c.WorkerPool.Check(t.Logf)
+}
+
+// startingWorkers returns c.Progress, which now also starts the workers that are worth it. A long campaign gets them at once.
+func (c testCampaign) startingWorkers(t *testing.T) func(*campaign.Report) bool {
+	// Most mistakes show within the first second. A worker needs a few to start, and a usual test has jobs for only some at once.
+	const alone, perProcess, mostProcesses = time.Second, 3 * time.Second, 8
+	began, started := time.Now(), 0
+	grow := func(processes int) {
+		if more := processes - 1 - started; more > 0 {
+			started += more
+			if err := c.WorkerPool.AddWorkers(more); err != nil {
+				t.Logf("hopcheck: not all cores are used: %v", err)
+			}
+		}
+	}
+	if c.IsLong() {
+		grow(c.UsefulProcesses())
+	}
+	return func(r *campaign.Report) bool {
+		if took := time.Since(began); took > alone && r.Failure == nil {
+			grow(min(c.Workers, mostProcesses, int(c.timeLeft(r, took)/perProcess)))
+		}
+		return c.Progress(r)
+	}
 }

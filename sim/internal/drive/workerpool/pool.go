@@ -36,6 +36,7 @@ type Pool struct {
 	startWorker func() error // one more
 	stopWorkers context.CancelFunc
 	nextJob     int // all jobs below it are taken
+	retired     int // of workers
 	// leavesJobsToWorkers says that the first process leaves the jobs to workers. triedLeavingJobsToWorkers says that it has done so before.
 	leavesJobsToWorkers, triedLeavingJobsToWorkers bool
 }
@@ -89,12 +90,25 @@ func Start(about Task, workers int, args []string, input []byte) (*Pool, error) 
 		p.workers = append(p.workers, cmd)
 		return nil
 	}
-	for range workers {
+	return p, p.AddWorkers(workers)
+}
+
+// AddWorkers starts more.
+func (p *Pool) AddWorkers(n int) error {
+	for range n {
 		if err := p.startWorker(); err != nil {
-			return p, err
+			return err
 		}
 	}
-	return p, nil
+	return nil
+}
+
+// Workers returns how many were started, without those that have taken the place of another.
+func (p *Pool) Workers() int {
+	if p == nil {
+		return 0
+	}
+	return len(p.workers) - p.retired
 }
 
 // firstDir is the folder of the package. A test may leave it.
@@ -147,28 +161,37 @@ func (p *Pool) jobFilePath(job int, ending string) string {
 	return filepath.Join(p.Dir, fmt.Sprint(job, ending))
 }
 
+// Claim takes a job, and reports whether no process has taken it before.
+func (p *Pool) Claim(job int) bool {
+	mark, err := os.OpenFile(p.jobFilePath(job, ""), os.O_CREATE|os.O_EXCL, 0o600)
+	return err == nil && mark.Close() == nil
+}
+
 // TakeJob returns the first job below a limit that no process has taken, or false.
 func (p *Pool) TakeJob(limit int) (job int, ok bool) {
-	for ; p != nil && p.nextJob < limit; p.nextJob++ {
-		if mark, err := os.OpenFile(p.jobFilePath(p.nextJob, ""), os.O_CREATE|os.O_EXCL, 0o600); !os.IsExist(err) {
-			p.hasTakenJob = true
-			return p.nextJob, err == nil && mark.Close() == nil
+	for ; p.nextJob < limit; p.nextJob++ {
+		if p.Claim(p.nextJob) {
+			return p.nextJob, true
 		}
 	}
 	return 0, false
 }
 
-// PutJob says what a job is, if its number does not. If that fails, the first process does the job.
+// PutJob says what a job is. If that fails, the first process does the job.
 func (p *Pool) PutJob(job int, about any) { p.put(job, ".job", about) }
 
-// AwaitJob takes what [Pool.PutJob] says of a job. It returns false if the pool is closed first.
-func (p *Pool) AwaitJob(job int, about any) bool {
-	for ; p.WorkerShouldContinue(); time.Sleep(5 * time.Millisecond) {
+// AwaitJob takes the next job of a worker, and what [Pool.PutJob] says of it. It returns false if the pool is closed first.
+func (p *Pool) AwaitJob(about any) (job int, ok bool) {
+	for ; !ok && p.WorkerShouldContinue(); p.nextJob++ {
+		job, ok = p.nextJob, p.Claim(p.nextJob)
+	}
+	for ; ok && p.WorkerShouldContinue(); time.Sleep(2 * time.Millisecond) {
 		if p.take(job, ".job", about) {
-			return true
+			p.hasTakenJob = true
+			return job, true
 		}
 	}
-	return false
+	return 0, false
 }
 
 // PutResult publishes the result of a job. If that fails, the first process does the job again.

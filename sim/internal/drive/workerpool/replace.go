@@ -22,6 +22,7 @@ func (p *Pool) ReplaceRetiredWorkers() {
 	}
 	for _, cmd := range p.workers {
 		if os.Remove(p.jobFilePath(cmd.Process.Pid, ".retired")) == nil {
+			p.retired++
 			_ = p.startWorker() // if that fails, the others do the jobs
 		}
 	}

@@ -135,7 +135,7 @@ func (w worker) newProgressSender() func(*campaign.Report) bool {
 
 // runWithWorkers lets copies of this process share a long campaign. They get the same job.
 func runWithWorkers(t *testing.T, c campaign.Campaign, job []byte) (_ *campaign.Report, err error) {
-	if c.RunsInBatches() { // even without workers, the pool replaces a process whose memory has grown
+	if c.IsLong() { // even without workers, the pool replaces a process whose memory has grown
 		c.WorkerPool, err = workerpool.Start(workerpool.Task{}, c.UsefulProcesses()-1, []string{workerCommand}, job)
 		defer c.WorkerPool.Close()
 		if err != nil {
