@@ -3,7 +3,6 @@ package explain
 import (
 	"fmt"
 
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/baseline"
 	"github.com/hopcheck/hopcheck/props/internal/diff"
 	"github.com/hopcheck/hopcheck/props/internal/excuse"
@@ -16,7 +15,7 @@ func lostAnonymous(run *baseline.Run) []Finding {
 	lost, _ := excuse.Anonymous(run)
 	return list.Map(lost, func(s *diff.Shortfall) Finding {
 		rec := unreadableFirst(s)[0]
-		commits := model.Applied(model.Requests(run.History, model.OffsetCommit, model.TxnOffsetCommit))
+		commits := advancesIn(run)
 		why, seq := lossOf(Subject{Position: rec.Position}, run.GroupOf(rec.Topic), commits).whyDue(run, rec.Position)
 		return finding([]int64{rec.Seq, seq}, "%s. %s", shortfall(s, "dead letter"), why).of(list.Map(unreadableFirst(s), positionOf)...).in(s.Sink.Name)
 	})

@@ -164,9 +164,7 @@ func ranges(offsets []int64) (all []string) {
 
 // ending says how the process that sent an event ended, if it did.
 func ending(run *baseline.Run, e *model.Event) string {
-	end := run.First(func(later *model.Event) bool {
-		return (later.Kind == model.Crash || later.Kind == model.Exit) && later.Seq > e.Seq && later.Incarnation() == e.Incarnation()
-	})
+	end := list.Find(run.Ends(e.Incarnation()), func(end *model.Event) bool { return end.Seq > e.Seq })
 	if end == nil {
 		return ""
 	}

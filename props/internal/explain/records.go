@@ -175,7 +175,7 @@ func lostWithIDs(run *baseline.Run) []Finding {
 	case run.Rest > 0 && run.Request != "":
 		return list.Map(lost, request)
 	}
-	commits, groups, order := model.Applied(model.Requests(run.History, model.OffsetCommit, model.TxnOffsetCommit)), map[loss][]*verdict{}, []loss(nil)
+	commits, groups, order := advancesIn(run), map[loss][]*verdict{}, []loss(nil)
 	for _, v := range lost {
 		l := lossOf(SubjectOf(v), run.GroupOf(v.Topic), commits)
 		if groups[l] = append(groups[l], v); len(groups[l]) == 1 {
@@ -192,15 +192,33 @@ type loss struct {
 	next             int64
 }
 
-func lossOf(s Subject, group string, commits []model.Exchange) loss {
-	l := loss{partition: fmt.Sprintf("%s/%d", s.Topic, s.Partition), lacks: s.lacks}
-	for _, x := range slices.Backward(commits) {
+// advances has the commits of each partition and group that have gone further than all before them.
+type advances map[groupPartition][]loss
+
+type groupPartition struct {
+	group, topic string
+	partition    int32
+}
+
+func advancesIn(run *baseline.Run) advances {
+	all := make(advances)
+	for _, x := range model.Applied(model.Requests(run.History, model.OffsetCommit, model.TxnOffsetCommit)) {
 		for _, p := range x.Request.Parts {
-			if x.Request.Group == group && p.Topic == s.Topic && p.Partition == s.Partition && p.Offset > s.Offset {
-				l.commit, l.next = x.Request, p.Offset
+			if in := (groupPartition{x.Request.Group, p.Topic, p.Partition}); all[in] == nil || p.Offset > list.Last(all[in]).next {
+				all[in] = append(all[in], loss{commit: x.Request, next: p.Offset})
 			}
 		}
 	}
+	return all
+}
+
+// lossOf finds the first commit past a record.
+func lossOf(s Subject, group string, commits advances) (l loss) {
+	own := commits[groupPartition{group, s.Topic, s.Partition}]
+	if i, _ := slices.BinarySearchFunc(own, s.Offset+1, func(l loss, next int64) int { return cmp.Compare(l.next, next) }); i < len(own) {
+		l = own[i]
+	}
+	l.partition, l.lacks = fmt.Sprintf("%s/%d", s.Topic, s.Partition), s.lacks
 	return l
 }
 

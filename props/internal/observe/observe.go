@@ -27,6 +27,7 @@ type Run struct {
 	slots    map[address]*Slot
 	fields   map[model.Position]Fields
 	fetches  map[model.Position][]Fetch
+	ends     map[model.Incarnation][]*model.Event
 	rejected map[string]int64 // by ID: the last request
 }
 
@@ -80,6 +81,19 @@ func (run *Run) First(fits func(*model.Event) bool) *model.Event {
 		}
 	}
 	return nil
+}
+
+// Ends returns the events at which a process is killed or exits.
+func (run *Run) Ends(of model.Incarnation) []*model.Event {
+	if run.ends == nil {
+		run.ends = make(map[model.Incarnation][]*model.Event)
+		for e := range run.Events {
+			if e.Kind == model.Crash || e.Kind == model.Exit {
+				run.ends[e.Incarnation()] = append(run.ends[e.Incarnation()], e)
+			}
+		}
+	}
+	return run.ends[of]
 }
 
 // Saw reports whether some event fits.

@@ -78,7 +78,7 @@ func (r *Run) beforeInput(shape string) bool {
 // follow sets the records of each step, and then calls seen.
 func (r *Run) follow(known statements, seen func(*Step, *hand)) {
 	hands := make(map[model.Incarnation]*hand)
-	passed := make(map[*Record]bool)
+	waiting := r.byPartition()
 	for i, s := range r.Steps {
 		h := hands[s.Incarnation()]
 		if h == nil {
@@ -94,7 +94,7 @@ func (r *Run) follow(known statements, seen func(*Step, *hand)) {
 			r.deliver(s, h)
 			h.failed = nil
 		case Commit:
-			r.commit(s, h, passed)
+			r.commit(s, h, waiting)
 		default:
 			if r.work(s, h, r.Steps[i+1:]); s.Failed() {
 				h.failed = s
@@ -148,7 +148,18 @@ func (h *hand) close(such func(model.Position) bool) (closed []*Record) {
 	return closed
 }
 
-func (r *Run) commit(s *Step, h *hand, passed map[*Record]bool) {
+// byPartition returns the records of each partition, in their order. The offset of each key is 0.
+func (r *Run) byPartition() map[model.Position][]*Record {
+	all := make(map[model.Position][]*Record)
+	for _, one := range slices.SortedStableFunc(slices.Values(r.Records), func(a, b *Record) int { return cmp.Compare(a.Offset, b.Offset) }) {
+		in := model.Position{Topic: one.Topic, Partition: one.Partition}
+		all[in] = append(all[in], one)
+	}
+	return all
+}
+
+// commit gives a step the records that it passes. waiting has those that no commit has passed yet, as in [Run.byPartition].
+func (r *Run) commit(s *Step, h *hand, waiting map[model.Position][]*Record) {
 	passes := func(at model.Position) bool {
 		if s.OfHTTPRequest() {
 			return at == position(s.Part.Topic, 0, s.Part.Records[0])
@@ -160,12 +171,22 @@ func (r *Run) commit(s *Step, h *hand, passed map[*Record]bool) {
 		// A commit before the work, or by a timer, does not end the work for a record.
 		h.done = with(only(h.done, func(one *Record) bool { return h.did[one][""] == 0 && one.Partition != s.Part.Partition }), s.Records...)
 	}
-	for _, one := range r.Records { // also those that this process has never got, or whose commit has failed
-		if !passed[one] && passes(one.Position) {
-			s.Records, passed[one] = append(s.Records, one), s.Commits()
-		}
+	// It also passes those that this process has never got, or whose commit has failed.
+	in := model.Position{Topic: s.Part.Topic, Partition: s.Part.Partition}
+	left, from := waiting[in], 0
+	if s.OfHTTPRequest() {
+		request := position(s.Part.Topic, 0, s.Part.Records[0])
+		from, _ = slices.BinarySearchFunc(left, request.Offset, func(one *Record, offset int64) int { return cmp.Compare(one.Offset, offset) })
 	}
-	s.Records = with(nil, s.Records...)
+	to := from
+	for to < len(left) && passes(left[to].Position) {
+		to++
+	}
+	s.Records = with(nil, append(s.Records, left[from:to]...)...)
+	if s.Commits() {
+		copy(left[to-from:], left[:from]) // requests end nearly in their order, so this moves few
+		waiting[in] = left[to-from:]
+	}
 }
 
 // with adds the records that are new. A batch may have 10,000, so add them in one call.

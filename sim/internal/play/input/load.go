@@ -90,8 +90,9 @@ func (st *stream) loadJudged(from Samples, records int) (err error) {
 	if from.File == "" {
 		from.Value = cmp.Or(from.Value, DefaultValue)
 	}
-	st.judged, err = from.read()
+	st.judged, err = from.parse()
 	st.judged = shortlist(st.judged, records)
+	hideInResults(st.judged)
 	for i := 0; err == nil && i < len(st.judged); i++ {
 		st.judged[i], err = st.judged[i].identified(from.ID, "")
 	}

@@ -72,8 +72,27 @@ func markIn(text []byte) string {
 	return ""
 }
 
-// read returns the samples, with the stated key and headers. If no value is stated, the one sample has none.
-func (s Samples) read() (all []template, err error) {
+// read is parse for samples that may all be sent.
+func (s Samples) read() ([]template, error) {
+	all, err := s.parse()
+	hideInResults(all)
+	return all, err
+}
+
+// hideInResults takes time, so call it only for samples that the program may get.
+func hideInResults(all []template) {
+	var parts [][]byte
+	for _, t := range all {
+		parts = append(parts, t.key, t.value)
+		for _, h := range t.headers {
+			parts = append(parts, h.Value)
+		}
+	}
+	secret.LearnSamples(parts...)
+}
+
+// parse returns the samples, with the stated key and headers. If no value is stated, the one sample has none.
+func (s Samples) parse() (all []template, err error) {
 	switch {
 	case s.File != "" && s.Value != "":
 		return nil, errors.New("a topic has both a file and a value: give one")
@@ -94,7 +113,6 @@ func (s Samples) read() (all []template, err error) {
 		}
 		headers = append(headers, tap.Header{Key: text[:at], Value: []byte(text[at+1:])})
 	}
-	var parts [][]byte
 	for i := range all {
 		t := &all[i]
 		t.headers = append(slices.DeleteFunc(t.headers, func(own tap.Header) bool {
@@ -106,12 +124,7 @@ func (s Samples) read() (all []template, err error) {
 		if err := t.checkBudgets(); err != nil {
 			return nil, err
 		}
-		parts = append(parts, t.key, t.value)
-		for _, h := range t.headers {
-			parts = append(parts, h.Value)
-		}
 	}
-	secret.LearnSamples(parts...)
 	return all, nil
 }
 

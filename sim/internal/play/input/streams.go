@@ -88,7 +88,7 @@ type sampleIDs map[string]bool
 // ids leaves out marks such as {id}, and samples that cannot be read: [Load] reports those.
 func (s Samples) ids() sampleIDs {
 	found := make(sampleIDs)
-	all, _ := s.read()
+	all, _ := s.parse()
 	for _, t := range shortlist(all, 0) {
 		if s.Entity != "" {
 			t.was = t.valueAt(s.Entity)

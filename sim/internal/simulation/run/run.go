@@ -145,7 +145,7 @@ func (r *run) play(s schedule.Schedule) *Result {
 	res.History, res.Kills, res.Unfired = r.gate.hist, r.kills, r.gate.plan.Unfired()
 	res.Services, res.spinner = r.services, r.spinner
 	_, res.OutsideCrashes = r.outside.(crasher)
-	eventsBefore = min(len(res.History.Events()), 4096)
+	noteLength(res.History)
 	// Goroutines that are left must not keep these in memory.
 	r.gate.hist, r.gate.view, r.world.Objects, r.uploads, r.cluster, r.services = nil, nil, nil, nil, nil, nil
 	return res
@@ -220,8 +220,13 @@ func (r *run) start(t Traffic) {
 	}
 }
 
-// eventsBefore is the length of the last history, up to a limit. The next one is usually about as long.
-var eventsBefore int
+// eventsBefore is about the length of the next history. It is that of the last one, unless only that one was long, as with a flood.
+var eventsBefore, lastLength int
+
+func noteLength(h *model.History) {
+	const long = 4096
+	eventsBefore, lastLength = min(h.Len(), max(lastLength, long)), h.Len()
+}
 
 func newRun(w World) *run {
 	r := &run{world: w, meter: engine.NewMeter(), kills: make(map[string]int), backAt: make(map[string]time.Time)}

@@ -13,8 +13,8 @@ const leastHeap = 96 << 20
 // runaway is how many bytes a run may need at least before it is collected all the same.
 const runaway = 1 << 30
 
-// heapLimit is leastHeap, or twice the heap after the last collection if that is more: killed programs that do not
-// end stay in memory.
+// heapLimit is at least leastHeap, and leaves room above the heap after the last collection: killed programs that do not
+// end stay in memory, and so do the runs without faults.
 var heapLimit uint64 = leastHeap
 
 // kept is how many bytes the heap and the stacks had after the last collection.
@@ -72,7 +72,8 @@ func steady() {
 	if first || m.HeapAlloc > heapLimit { // first: an earlier collection may still sweep in the background
 		runtime.GC()
 		runtime.ReadMemStats(&m)
-		heapLimit, kept = max(leastHeap, 2*m.HeapAlloc), m.HeapAlloc+m.StackInuse
+		room := max(min(m.HeapAlloc, leastHeap), m.HeapAlloc/4)
+		heapLimit, kept = max(leastHeap, m.HeapAlloc+room), m.HeapAlloc+m.StackInuse
 		debug.SetMemoryLimit(int64(max(runaway, 4*heapLimit)))
 	}
 }
