@@ -2,6 +2,7 @@ package hop
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -17,6 +18,11 @@ func (h Hop) explainMissingRows(baseline []*model.History, err error) error {
 		return nil
 	}
 	run, table, missed := baseline[0], "", make(map[string]bool)
+	if i := slices.IndexFunc(run.Events(), lacksParentRow); i >= 0 {
+		return withLastRun(message.Errorf("%w: without faults, the database refuses the program's write: %s. Insert the rows that it refers to: "+
+			"in the schema, or by %s if they have the ID of the record", verdict.ErrNotTested, model.Printable(run.Events()[i].Err),
+			message.FirstRowsField), run)
+	}
 	for i := range run.Events() {
 		result := &run.Events()[i]
 		if result.Kind != model.Return || result.Of == 0 || model.DatabaseOf(result.Op) == "" {
@@ -41,4 +47,9 @@ func (h Hop) explainMissingRows(baseline []*model.History, err error) error {
 	return withLastRun(message.Errorf("%w: the program looks up the ID of each record in %s, finds no row, and commits the record without "+
 		"a write. Add those rows by %s. If it only checks for duplicates there and writes later, say by %s how long to wait",
 		verdict.ErrNotTested, model.Printable(table), message.FirstRowsField, message.RestField), run)
+}
+
+// lacksParentRow reports whether a foreign key has refused a write, in PostgreSQL or in MySQL.
+func lacksParentRow(e model.Event) bool {
+	return e.Kind == model.Return && (strings.HasPrefix(e.Err, "23503 ") || strings.HasPrefix(e.Err, "1452 "))
 }

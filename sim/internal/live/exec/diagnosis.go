@@ -18,6 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/live/run/waits"
 	"github.com/hopcheck/hopcheck/sim/internal/live/servers/web"
 	"github.com/hopcheck/hopcheck/sim/internal/util/message"
+	"github.com/hopcheck/hopcheck/sim/internal/util/secret"
 )
 
 // StartupDiagnosis explains why [Program.Discover] has failed.
@@ -47,9 +48,12 @@ func (d StartupDiagnosis) Explain(err error) string {
 		return text + guessLines(d.env.config.Guesses)
 	}
 	if silent, ok := errors.AsType[hop.NoEffect](err); ok {
+		example := d.discovery.discovered.hop.World.Hop.Source.Example()
+		if secret.Hide(example) != example {
+			example += " (the program gets your values in the place of each #)"
+		}
 		text = fmt.Sprintf("the program reads %s, but writes no ID of its records to any server of the test. Each "+
-			"record is such as %s%s", silent.Topic, d.discovery.discovered.hop.World.Hop.Source.Example(),
-			noWritesAdvice(d.env.config, d.discovery.longestProbe))
+			"record is such as %s%s", silent.Topic, example, noWritesAdvice(d.env.config, d.discovery.longestProbe))
 		text = strings.Join(append([]string{text}, inExec(d.discovery.discovered.hop.NoEffectNotes())...), "\n")
 	}
 	if d.HasUnservedRequest() {

@@ -15,6 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/live/config/options"
 	"github.com/hopcheck/hopcheck/sim/internal/live/config/projectscan/repo"
+	"github.com/hopcheck/hopcheck/sim/internal/servers/rows"
 	"github.com/hopcheck/hopcheck/sim/internal/util/fit"
 	"github.com/hopcheck/hopcheck/sim/internal/util/lazy"
 	"github.com/hopcheck/hopcheck/sim/internal/util/logline"
@@ -56,7 +57,7 @@ const (
 )
 
 // signs find the lines. A new sign is a row here.
-var signs = []func(Start) []Line{settings, servers, tables, files, topic, job, responses}
+var signs = []func(Start) []Line{settings, servers, tables, parentRows, files, login, topic, job, responses, smallID}
 
 // Lines returns all that a start has shown to be missing.
 func (s Start) Lines() (all []Line) {
@@ -115,6 +116,13 @@ func tables(s Start) []Line {
 	return []Line{l}
 }
 
+func parentRows(s Start) []Line {
+	if s.SQL == "" || !slices.ContainsFunc(s.Refusals, func(refusal string) bool { return strings.Contains(refusal, "foreign key constraint") }) {
+		return nil
+	}
+	return []Line{{Why: "a foreign key refuses its write. Add an INSERT of the rows that it refers to, at the end of the file of `" + s.SQL + "`"}}
+}
+
 // creates returns the SQL file below a folder that creates a table, or its folder if that has migrations. It may return "".
 func creates(dir, table string) string {
 	tree := &repo.Tree{Root: dir}
@@ -149,6 +157,30 @@ func files(s Start) (all []Line) {
 	return all
 }
 
+// login is for a Java client that needs the security manager, which Java 23 turned off.
+func login(s Start) []Line {
+	if s.Reads || !slices.ContainsFunc(s.Log, func(line string) bool { return strings.Contains(line, "UnsupportedOperationException: getSubject") }) {
+		return nil
+	}
+	return []Line{{Why: "before 3.9.1, kafka-clients has no SASL on Java 23 and later. Use the Java of production, or set security.protocol to PLAINTEXT"}}
+}
+
+var (
+	tooLarge = lazy.MustCompile(`(?i)out of range|overflow|too (large|big)|NumberFormatException|cannot unmarshal number`)
+	number   = lazy.MustCompile(`\d+`)
+)
+
+// smallID is for a program that takes the ID for a number of 32 bits.
+func smallID(s Start) []Line {
+	refusesID := func(line string) bool {
+		return tooLarge.MatchString(line) && slices.ContainsFunc(number.FindAllString(line, -1), func(n string) bool { return rows.Number(n) >= 0 })
+	}
+	if !s.Got || !slices.ContainsFunc(slices.Concat(s.Log, s.Refusals), refusesID) {
+		return nil
+	}
+	return []Line{{Why: "the ID of a record is too large for it. In the sample, write {int} instead of {id}"}}
+}
+
 // responses is for a program that checks a service before it reads.
 func responses(s Start) (all []Line) {
 	for _, name := range s.Asked {
@@ -173,7 +205,7 @@ func job(s Start) []Line {
 	case s.Program != "":
 		return []Line{{Why: "remove " + s.Program + " from `programs`: it ends with status 0 and reads no topic, so it is a job and no consumer"}}
 	}
-	return []Line{{Key: "command", Value: options.Mark, Why: "this one ends with status 0 and reads no topic, so it is a job. Name the consumer"}}
+	return []Line{{Key: "command", Value: options.Mark, Why: "this one ends with status 0 and reads no topic, as a job does. Add its arguments, or name the consumer"}}
 }
 
 var (
@@ -194,7 +226,7 @@ func record(s Start) []Line {
 	if !s.Got || !s.Exits && !s.Silent {
 		return nil
 	}
-	const marks = "one real record as JSON, with {id} or {uuid} for its ID"
+	const marks = "one real record as JSON, with {id}, {uuid} or {int} for its ID"
 	const before, after = 20, 200 // lines of a stack
 	errors, said := "", ""
 	if i := slices.IndexFunc(s.Log, isErrorLine); i >= 0 {

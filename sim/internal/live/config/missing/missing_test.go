@@ -9,6 +9,26 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
+// These have no key, so TestLines does not see them. Each replaces the advice to give another record.
+func TestComments(t *testing.T) {
+	silent := Start{Reads: true, Got: true, Silent: true, SQL: "postgres"}
+	with := func(s Start, log, refusal string) Start {
+		s.Log, s.Refusals, s.Has = []string{log}, []string{refusal}, func(string) bool { return false }
+		return s
+	}
+	for want, s := range map[string]Start{
+		"write {int}":        with(silent, "ERROR Numeric value (4704119534) out of range of int (-2147483648 - 2147483647)", ""),
+		"{int} instead":      with(silent, "", `22003 value "4700000001" is out of range for type integer`),
+		"one real record":    with(silent, "ERROR index 12 out of range", ""),
+		"a foreign key":      with(silent, "", `23503 insert or update on table "a" violates foreign key constraint "fk_1"`),
+		"no SASL on Java 23": with(Start{}, "Caused by: java.lang.UnsupportedOperationException: getSubject is not supported", ""),
+	} {
+		if all := s.Lines(); len(all) != 1 || !strings.Contains(Text(all), want) {
+			t.Errorf("want one line with %q:%s", want, Text(all))
+		}
+	}
+}
+
 func TestLines(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(dir, "db/migrations"), 0o700); err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/live/config/projectscan/toolchains"
 )
 
-const marks = `with {id} or {uuid} for its ID`
+const marks = `with {id}, {uuid} or {int} for its ID`
 
 // input returns the lines about the input. A program that takes requests becomes the first.
 func (r *repository) input() []line {
