@@ -93,3 +93,19 @@ func TestBadFirstRows(t *testing.T) {
 		}
 	}
 }
+
+func TestForeignKeyRefusesEachWrite(t *testing.T) {
+	servertest.Need(t)
+	h := paying(t, "", "", true)
+	h.FirstRows = ""
+	h.Run = consumer(func(ctx context.Context, db *pgx.Conn, o order) error {
+		if _, err := db.Exec(ctx, "update orders set paid = false where id = $1", o.ID); err != nil { // so one kind of write works
+			return err
+		}
+		_, _ = db.Exec(ctx, "insert into orders (id, customer) values ($1, $2)", o.ID, o.Customer)
+		return nil
+	})
+	if _, err := simtest.HopWorld(t, h); err == nil || !strings.Contains(err.Error(), `"orders_customer_fkey". Insert the rows that it refers to`) {
+		t.Error(err)
+	}
+}

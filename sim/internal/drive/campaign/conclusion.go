@@ -115,7 +115,7 @@ func (c Campaign) warnings(conclusion *Conclusion, r *Report, isShard bool) []st
 	}
 	all = slices.Concat(all, c.notCovered(conclusion, r, isShard), c.World.Differences())
 	switch {
-	case conclusion.Status == verdict.Broken:
+	case conclusion.Status == verdict.Broken, c.Tally != nil && c.Tally.WhyBlocked() != "": // it has ended early, so much is left
 		return all
 	case isShard:
 		return append(all, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))

@@ -53,7 +53,8 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 	}
 	topic, err := chooseOne(message.TopicField, "", "reads", reads)
 	if err != nil && h.Pipeline == nil {
-		err = message.Errorf("%w. To test them all, name the topic of each sample in %s", err, message.InputField)
+		err = message.Wrongf("the program reads %s. To test them all, give samples for each topic in %s. Or say in %s which one is meant",
+			strings.Join(reads, ", "), message.InputField, message.TopicField)
 	}
 	return topic, err
 }

@@ -205,7 +205,7 @@ func (b Bounds) Lines() (text string) {
 		text += "\n  not tried: " + b.NotTriedText()
 	}
 	if len(b.ProtectionUnknown) > 0 {
-		text += "\n  not known to be protected: " + strings.Join(b.ProtectionUnknown, ", ")
+		text += "\n  may not notice a lost write: " + strings.Join(b.ProtectionUnknown, ", ")
 	}
 	for _, sentence := range b.NotCovered {
 		text += "\n  not covered: " + sentence

@@ -35,7 +35,7 @@ func TestBounds(t *testing.T) {
 func TestBoundsJoinWrites(t *testing.T) {
 	b := Bounds{ProtectionUnknown: []string{"INSERT inbox", "UPDATE parcels"}}
 	b.Join(Bounds{NotProtected: []string{"UPDATE parcels"}, ProtectionUnknown: []string{"INSERT inbox"}})
-	const want = "\n  not known to be protected: INSERT inbox"
+	const want = "\n  may not notice a lost write: INSERT inbox"
 	if b.Lines() != want {
 		t.Errorf("got %s", b.Lines())
 	}
