@@ -27,7 +27,7 @@ var (
 	// tool fits the images that only people use, and builtIn those that each test replaces.
 	tool = re(`[-_]ui\b|console|kafdrop|akhq|kowl|control-center|manager|admin|express|insight|commander|exporter|` +
 		`grafana|prometheus|kibana|jaeger|zipkin|otel|opentelemetry`)
-	builtIn = re(`(kafka(-native)?|cp-server|confluent-local|redpanda|kafka-kraft|zookeeper|schema-registry|minio)(:|@|$)`)
+	builtIn = re(`(kafka(-native)?|cp-server|confluent-local|redpanda|kafka-kraft|zookeeper|schema-registry|minio|moto|s3mock)(:|@|$)`)
 )
 
 // readCompose reads the compose files. Of two services with one name, that of the usual file near the root counts.

@@ -237,7 +237,11 @@ func (r *repository) locateFile(c *container, file string) {
 		return
 	}
 	for _, place := range c.places(file) {
-		if dir := r.Above(path.Dir(place), "package.json"); dir != "" && !path.IsAbs(place) {
+		beside := path.Dir(place)
+		if built := builtFolder.Compiled().FindStringIndex(place); built != nil { // a build may copy package.json
+			beside = path.Clean(place[:built[0]])
+		}
+		if dir := r.Above(beside, "package.json"); dir != "" && !path.IsAbs(place) {
 			moveTo(dir, place)
 			return
 		}

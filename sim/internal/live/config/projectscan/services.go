@@ -125,6 +125,12 @@ func (r *repository) appOf(c *container, apps []toolchains.App, contexts []strin
 		}
 		return toolchains.At(r.Tree, contexts, c.entry), true
 	}
+	word, _, _ := strings.Cut(c.command, " ")
+	if i := slices.IndexFunc(apps, func(a toolchains.App) bool { // a command that a package installs
+		return a.Stated != "" && a.Start == word && a.Name == word && c.context != "" && repo.Within(a.Entry, c.context)
+	}); i >= 0 {
+		return apps[i], true
+	}
 	var best toolchains.App
 	most, tie := 0, false
 	for _, a := range apps {
