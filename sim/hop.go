@@ -107,8 +107,8 @@ type Hop struct {
 	// FirstRows is a file of SQL for the PostgreSQL among them, with marks such as {id}. It runs once for each ID of the input,
 	// before the program starts. Its rows are not effects, until the program changes them.
 	FirstRows string
-	// Objects is a folder with the objects that S3 has when a run begins. Its subfolders are the buckets. These objects are not
-	// effects, until the program changes them.
+	// Objects is a folder with the objects that S3 has when a run begins. Its subfolders are the buckets. A file with {id}, {uuid} or
+	// {int} in its path is stored once for each ID of the input. These objects are not effects, until the program changes them.
 	Objects string
 
 	// Sinks are statements about where the program writes, such as {Name: "topic logs", Role: Ignored}. What they

@@ -85,7 +85,7 @@ func TestBadFirstRows(t *testing.T) {
 		"select {id}::int":                                          "write {int}",
 		"select {id};\ncommit;":                                     "order.sql:2: the file runs in a transaction",
 		"copy customers from stdin;\n{id}\n\\.\n":                   "order.sql:1: COPY cannot run for each ID",
-		"insert into orders (id) values ({id}) -- of no customer\n": "looks up the ID of each record in table orders, finds no row",
+		"insert into orders (id) values ({id}) -- of no customer\n": "looks up the ID of each record in table orders, finds nothing",
 	} {
 		h := paying(t, text, "update orders set paid = true where id = $1 and customer = $2", false)
 		if _, err := simtest.HopWorld(t, h); err == nil || !strings.Contains(err.Error(), want) {

@@ -4,6 +4,7 @@
 // # Reading order
 //
 // errors.go: all errors, for people. sinks.go: a sink that refuses every write. topics.go: a topic that does not exist.
+// lookups.go: a table or a bucket that lacks the data of the records.
 package baselineerrors
 
 import (

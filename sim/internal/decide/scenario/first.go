@@ -29,24 +29,37 @@ func (w World) AllTopics() []engine.Topic {
 	return all
 }
 
-// FirstRows returns the file of Hop.FirstRows, with one function for each distinct ID of some input that fills in the marks. It
-// returns nil if there is no file or no ID. A simulation calls it by itself.
+// FirstRows returns the file of Hop.FirstRows for some input. It returns nil if there is no file or no ID. A simulation calls it by
+// itself.
 func (w World) FirstRows(all []engine.Input) *serve.FirstRows {
 	if w.Hop.FirstRows == nil {
 		return nil
 	}
 	file := *w.Hop.FirstRows
-	seen := map[string]bool{"": true} // an input without an ID gets no rows
+	if file.Each = w.fillsFor(all); file.Each == nil {
+		return nil
+	}
+	return &file
+}
+
+// FirstFor returns First for some input: in place of an object with a mark in its key, it has one for each ID.
+func (w World) FirstFor(all []engine.Input) *engine.First {
+	if !w.First.HasMarks() {
+		return w.First
+	}
+	return w.First.Filled(w.fillsFor(all))
+}
+
+// fillsFor returns a function for each distinct ID of some input, which fills in the marks of a text.
+func (w World) fillsFor(all []engine.Input) (each []func(string) string) {
+	seen := map[string]bool{"": true} // an input without an ID gets nothing
 	lowestID, _ := strconv.Atoi(rows.ID(w.Rows.First))
 	for _, in := range all {
 		if id := ownID(w.Identify, in); !seen[id] {
 			number, _ := strconv.Atoi(id) // only the mark {n} depends on it
 			seen[id] = true
-			file.Each = append(file.Each, func(text string) string { return input.Fill(text, id, (number-lowestID)/w.Hop.Source.Turns()) })
+			each = append(each, func(text string) string { return input.Fill(text, id, (number-lowestID)/w.Hop.Source.Turns()) })
 		}
 	}
-	if file.Each == nil {
-		return nil
-	}
-	return &file
+	return each
 }

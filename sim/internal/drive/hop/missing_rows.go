@@ -6,47 +6,61 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/decide/baselineerrors"
+	"github.com/hopcheck/hopcheck/sim/internal/decide/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/verdict"
 	"github.com/hopcheck/hopcheck/sim/internal/util/message"
 )
 
-// explainMissingRows returns an error if a program has written nothing because its database lacks the rows of its records. It then
+// A record may refer to a row or to an object that someone else has stored. Without it, a test would cover only the program's handling
+// of missing data. This file refuses such a test, and says what to add.
+
+// explainMissingRows returns an error if a program has written nothing because a store lacks the data of its records. It then
 // commits them at once, so no wait for a flush would help. err is that of discovery, and baseline has its runs.
 func (h Hop) explainMissingRows(baseline []*model.History, err error) error {
 	silent, isSilent := errors.AsType[NoEffect](err)
 	if !isSilent || h.Rest > 0 || len(baseline) == 0 || baseline[0].TimedOut() || neverCommits(baseline[0]) {
 		return nil
 	}
-	run, table, missed := baseline[0], "", make(map[string]bool)
+	run := baseline[0]
 	if i := slices.IndexFunc(run.Events(), lacksParentRow); i >= 0 {
 		return withLastRun(message.Errorf("%w: without faults, the database refuses the program's write: %s. Insert the rows that it refers to: "+
 			"in the schema, or by %s if they have the ID of the record", verdict.ErrNotTested, model.Printable(run.Events()[i].Err),
 			message.FirstRowsField), run)
 	}
-	for i := range run.Events() {
-		result := &run.Events()[i]
-		if result.Kind != model.Return || result.Of == 0 || model.DatabaseOf(result.Op) == "" {
-			continue
-		}
-		lookup := &run.Events()[result.Of-1]
-		for _, id := range lookup.RecordIDs() {
-			if !strings.HasSuffix(result.Note, " 0") { // such as "SELECT 0"
-				return nil
-			}
-			table, missed[id] = lookup.Meaning().Sink, true
-		}
-	}
+	ids := make(map[string]bool)
 	for in := range model.Inputs(run, silent.Topic) {
-		if !missed[in.Record.ID] {
-			return nil
+		ids[in.Record.ID] = true
+	}
+	for _, store := range baselineerrors.EmptyStores(run) {
+		if len(store.Missed) >= len(ids) {
+			return withLastRun(message.Errorf("%w: the program looks up the ID of each record in %s, finds nothing, and commits the record "+
+				"without a write. %s. If it only checks for duplicates there and writes later, say by %s how long to wait",
+				verdict.ErrNotTested, model.Printable(store.Name), howToFill(store), message.RestField), run)
 		}
 	}
-	if table == "" {
-		return nil
+	return nil
+}
+
+// checkFindsItsData returns an error if the program reports missing data for each of its lookups in a store. It may still write a status
+// for each record, which would pass for its result.
+func checkFindsItsData(b claims.Behaviour) error {
+	const fewest = 3 // fewer may be optional settings
+	for _, store := range baselineerrors.EmptyStores(b.Baseline[0]) {
+		if store.Complaint != "" && len(store.Missed) >= fewest {
+			return message.Errorf("%w: without faults, the program finds nothing in %s, and reports an error for each of its %d lookups:\n  %s\n%s",
+				verdict.ErrNotTested, model.Printable(store.Name), len(store.Missed), store.Complaint, howToFill(store))
+		}
 	}
-	return withLastRun(message.Errorf("%w: the program looks up the ID of each record in %s, finds no row, and commits the record without "+
-		"a write. Add those rows by %s. If it only checks for duplicates there and writes later, say by %s how long to wait",
-		verdict.ErrNotTested, model.Printable(table), message.FirstRowsField, message.RestField), run)
+	return nil
+}
+
+func howToFill(store *baselineerrors.Empty) message.Words {
+	if store.IsBucket {
+		return message.Wordsf("It asks for %q first. Put such a file into FOLDER/BUCKET, with the mark of its sample, such as {id}, for the "+
+			"ID in its name. Then name the folder in %s", model.Printable(store.Missed[0]), message.ObjectsField)
+	}
+	return message.Wordsf("Write a statement such as `insert into orders (id) values ('{id}');` into a file, and name that in %s", message.FirstRowsField)
 }
 
 // lacksParentRow reports whether a foreign key has refused a write, in PostgreSQL or in MySQL.

@@ -261,7 +261,7 @@ func (r *localRun) prepareWorld(ctx context.Context, audit *sinkReader) (records
 	w.First = setup.discovered.InitialData.Without(setup.config.inputTopic(w))
 	if setup.hasInput() {
 		w.First = w.First.Without(w.Hop.Source.Others()...)
-		hasRounds := r.request.rounds.canHaveMoreRounds(setup.config)
+		hasRounds := r.request.rounds.canHaveMoreRounds(setup.config) && !w.First.HasMarks() // a later round would lack its objects
 		earlierOutput := audit.sinkCommand.readBeforeRun(ctx)
 		records = newRunInput(setup, r.progress.activity, hasRounds)
 		records.chooseRecordIDs(run.Program, r.env.reserveRecordIDs, earlierOutput)
@@ -270,7 +270,7 @@ func (r *localRun) prepareWorld(ctx context.Context, audit *sinkReader) (records
 		if err := r.servers.databaseAndWebServers.Fill(ctx, w.FirstRows(traffic.Inputs)); err != nil {
 			return nil, exit.Wrong("--first-rows: %w", err)
 		}
-		run.Traffic = w.Route(traffic)
+		w.First, run.Traffic = w.FirstFor(traffic.Inputs), w.Route(traffic)
 		run.AwaitsFetch = records.mustAwaitFirstFetch() || run.NewGroups || setup.endsWhenIdle() || w.Hop.Probe != nil
 		check := &inputProcessedCheck{setup: setup, progress: r.progress, commands: r.commands, allCommitted: w.Drained, idleTimeouts: w.Rest}
 		if w.Hop.Probe == nil {

@@ -143,6 +143,7 @@ func (g *Program) options(about description, s schedule.Schedule) supervise.Opti
 	id, w, command := worlds.NewID(time.Now()), about.world(), g.binary.command
 	command.Replicas, command.Partitions, command.State = about.Replicas, about.Topics[0].Partitions, filepath.Join(g.binary.dir, id)
 	w.First = g.first.Without(about.Delivery.Topics()...).Without(about.Delivery.Joins...)
+	w.First = w.FirstFor(about.Traffic.Inputs)
 	if about.Staging.HasRelay {
 		command.Replicas, command.Relay = about.Replicas+1, g.binary.relayLine()
 	}

@@ -75,6 +75,9 @@ func (r *folderReader) readFile(key, file string, info os.FileInfo) error {
 	if r.bytes += info.Size(); r.bytes > bounded.Settings {
 		return fmt.Errorf("%s has more than %d MiB, and each run gets a copy: name a smaller folder", r.root, bounded.Settings>>20)
 	}
+	if hasMark(key) && info.Size() > mostForEachID {
+		return fmt.Errorf("%s has more than %d KiB, and each record gets a copy: use a smaller file", file, mostForEachID>>10)
+	}
 	body, err := bounded.ReadFile(file, bounded.Settings)
 	r.objects = append(r.objects, s3.Object{Key: key, Body: body})
 	return err

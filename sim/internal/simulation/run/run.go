@@ -190,6 +190,7 @@ func (r *run) prepare(s schedule.Schedule) Traffic {
 	if r.failed(err); err != nil {
 		return Traffic{}
 	}
+	r.world.First = cmp.Or(traffic.First, r.world.First)
 	r.fill()
 	r.fillServices(traffic.FirstRows)
 	r.slowSpinners(traffic)

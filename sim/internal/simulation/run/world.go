@@ -84,6 +84,8 @@ type World struct {
 
 // Traffic is the input of a run.
 type Traffic struct {
+	// First replaces that of the world, unless it is nil.
+	First *engine.First
 	// FirstRows is nil if the input needs no rows in a database.
 	FirstRows *serve.FirstRows
 	Asks      []engine.Ask

@@ -83,10 +83,11 @@ func trafficForRun(w scenario.World, s schedule.Schedule) (run.Traffic, error) {
 	if err != nil {
 		return run.Traffic{}, err
 	}
-	first := w.FirstRows(t.Inputs)
+	first, firstRows := w.FirstFor(t.Inputs), w.FirstRows(t.Inputs)
 	t = w.Route(t)
 	return run.Traffic{
-		Asks: t.Asks, Inputs: slices.Concat(t.Lookups, t.Inputs), Lookups: len(t.Lookups) > 0, FirstRows: first, LateRequests: s.LateRequests,
+		Asks: t.Asks, Inputs: slices.Concat(t.Lookups, t.Inputs), Lookups: len(t.Lookups) > 0, LateRequests: s.LateRequests,
+		First: first, FirstRows: firstRows,
 	}, nil
 }
 
