@@ -15,7 +15,7 @@ type Empty struct {
 	Name      string // such as "table orders" or "the bucket uploads"
 	IsBucket  bool
 	Missed    []string // the distinct IDs, or the keys without their bucket
-	Complaint string   // a line of the log, if the program reports an error for each of them
+	Complaint string   // a line of the log, if the program reports errors for them
 }
 
 // EmptyStores returns those of a run, in the order of their first lookups.
@@ -47,7 +47,7 @@ func EmptyStores(h *model.History) (all []*Empty) {
 	}
 	all = slices.DeleteFunc(all, func(store *Empty) bool { return inUse[store.Name] })
 	for _, store := range all {
-		store.Complaint = complaintAboutEach(store.Missed, errorLines)
+		store.Complaint = complaintAbout(store.Missed, errorLines)
 	}
 	return all
 }
@@ -73,8 +73,9 @@ var (
 	idPart = regexp.MustCompile(`[0-9a-f]{8,}`)
 )
 
-// complaintAboutEach returns the first error in the log, if there are as many about missing data as there were misses.
-func complaintAboutEach(missed, errorLines []string) string {
+// complaintAbout returns the first error in the log about missing data, if there are several. A history has only the beginning of a log.
+func complaintAbout(missed, errorLines []string) string {
+	const fewest = 3 // fewer may be about optional settings
 	ids := make(map[string]bool)
 	for _, id := range idPart.FindAllString(strings.Join(missed, " "), -1) {
 		ids[id] = true
@@ -82,7 +83,7 @@ func complaintAboutEach(missed, errorLines []string) string {
 	about := slices.DeleteFunc(slices.Clone(errorLines), func(line string) bool {
 		return !notThere.MatchString(line) && !slices.ContainsFunc(idPart.FindAllString(line, -1), func(id string) bool { return ids[id] })
 	})
-	if len(about) < len(missed) {
+	if min(len(about), len(missed)) < fewest {
 		return ""
 	}
 	return short(about[0])

@@ -42,6 +42,8 @@ type Facts struct {
 	Faults, Missed int
 	// Idle says that no fault struck while a record was being processed.
 	Idle bool
+	// Replay says that the test has played one given schedule.
+	Replay bool
 	// Unseen names what some run must show, and none did. Says may have a sentence for each name.
 	Unseen []string
 	Says   map[string]string
@@ -86,6 +88,9 @@ func (f Facts) Gap() string {
 		return ""
 	case f.Schedules == 0:
 		return "no schedule was run"
+	case f.Idle && f.Replay:
+		return "no fault struck while a record was being processed. If you have changed the program, the moment of this schedule may be " +
+			"gone: run the whole test"
 	case f.Idle:
 		return "no fault struck while a record was being processed"
 	case len(f.Unseen) > 0:

@@ -26,7 +26,7 @@ func (c Campaign) facts(r *Report) verdict.Facts {
 	f.Idle = mustStrikeRecord && r.InHand != nil && r.InHand.Faults == 0
 	f.Untestable = c.whyUntestable(r)
 	f.Unjudged = c.whyUnjudged(r)
-	if c.Replay != nil {
+	if f.Replay = c.Replay != nil; f.Replay {
 		return f
 	}
 	f.Faults = r.Faults

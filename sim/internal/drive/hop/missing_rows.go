@@ -42,14 +42,13 @@ func (h Hop) explainMissingRows(baseline []*model.History, err error) error {
 	return nil
 }
 
-// checkFindsItsData returns an error if the program reports missing data for each of its lookups in a store. It may still write a status
+// checkFindsItsData returns an error if the program finds nothing in a store, and reports that as errors. It may still write a status
 // for each record, which would pass for its result.
 func checkFindsItsData(b claims.Behaviour) error {
-	const fewest = 3 // fewer may be optional settings
 	for _, store := range baselineerrors.EmptyStores(b.Baseline[0]) {
-		if store.Complaint != "" && len(store.Missed) >= fewest {
-			return message.Errorf("%w: without faults, the program finds nothing in %s, and reports an error for each of its %d lookups:\n  %s\n%s",
-				verdict.ErrNotTested, model.Printable(store.Name), len(store.Missed), store.Complaint, howToFill(store))
+		if store.Complaint != "" {
+			return message.Errorf("%w: without faults, the program finds nothing in %s for %d lookups, and reports errors. %s\n  %s",
+				verdict.ErrNotTested, model.Printable(store.Name), len(store.Missed), howToFill(store), store.Complaint)
 		}
 	}
 	return nil

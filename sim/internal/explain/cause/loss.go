@@ -126,8 +126,14 @@ func (l *loss) errors() trace.Steps {
 		isError := s.Failed() && !known(s) && !l.expected(s)
 		endedBeforeDone := s.Response == nil || s.Ended() < l.done.Seq
 		madeUpFor := repeated && s.Shape != l.write.Shape
-		return isError && endedBeforeDone && !madeUpFor
+		return isError && endedBeforeDone && !madeUpFor && !l.isAside(s)
 	})
+}
+
+// isAside reports whether a step writes to a sink that lacks nothing, such as an ignored one, and the missing write has failed after it.
+func (l *loss) isAside(s *trace.Step) bool {
+	elsewhere := s.Role == trace.Write && !l.Names(s) && l.Names(l.write)
+	return elsewhere && len(l.tries.Before(s)) == 0 && slices.ContainsFunc(l.tries.Before(l.done), (*trace.Step).Failed)
 }
 
 // expected reports whether the record gets the error of a step without faults too, and then has the missing write, such as a

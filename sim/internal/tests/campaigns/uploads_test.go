@@ -70,8 +70,8 @@ func TestEachRecordGetsItsUpload(t *testing.T) {
 
 func TestUploadsAreMissing(t *testing.T) {
 	for want, h := range map[string]sim.Hop{
-		"finds nothing in the bucket staged, and reports an error": hopOfUploads("", movesUpload(complains, false), sends("status"), commits),
-		"in the bucket staged, finds nothing, and commits":         hopOfUploads("", movesUpload(func(string) {}, false), commits),
+		"finds nothing in the bucket staged for 8 lookups, and reports": hopOfUploads("", movesUpload(complains, false), sends("status"), commits),
+		"in the bucket staged, finds nothing, and commits":              hopOfUploads("", movesUpload(func(string) {}, false), commits),
 		"more than 64 KiB": hopOfUploads(folderOfUploads(t, strings.Repeat("a", 70_000)), movesUpload(complains, false), commits),
 	} {
 		if _, err := simtest.HopWorld(t, h); err == nil || !strings.Contains(err.Error(), want) {
@@ -81,5 +81,25 @@ func TestUploadsAreMissing(t *testing.T) {
 	// Without an error, the object may be a mark that only few records have.
 	if _, err := simtest.HopWorld(t, hopOfUploads("", movesUpload(func(string) {}, false), sends("status"), commits)); err != nil {
 		t.Error(err)
+	}
+}
+
+// TestCauseIsNotInIgnoredSink has a program that checks each status that it sends, except the one about a failed upload.
+func TestCauseIsNotInIgnoredSink(t *testing.T) {
+	report := func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
+		_, failed := sim.EnvOf(ctx).Objects.Put(ctx, "accepted/"+sameFor(r), r.Value)
+		if err := sends("status")(ctx, c, r); failed == nil {
+			return err
+		}
+		return nil
+	}
+	h := hopOfUploads("", report, commits)
+	h.Sinks = []sim.Sink{{Name: "objects accepted/*", Role: sim.Ignored}}
+	r := campaignOf(t, h, campaign.Campaign{Seed: 1})
+	if r.Failure == nil {
+		t.Fatal("it held")
+	}
+	if got := r.Failure.Message(""); !strings.Contains(got, "Produce status fails") {
+		t.Errorf("the cause is not the failed Produce:\n%s", got)
 	}
 }
