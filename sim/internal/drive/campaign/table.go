@@ -95,7 +95,7 @@ func (f *faultTableFiller) runPlan(reservedForRandom int) error {
 	var pending []*faultplan.Trial
 	for f.shouldContinue(reservedForRandom) {
 		f.beginLongFaults()
-		next := f.table.plan.Next(pending, min(f.reportBuilder.schedulesLeft(), f.player.maxConcurrentRuns()))
+		next := f.table.plan.Next(pending, min(f.reportBuilder.schedulesLeft(), f.countOffered()))
 		ahead := f.resultOfWorker(next)
 		if ahead.Report != nil && ahead.Outcome != nil {
 			f.addHeldTrial(next[0], ahead)
@@ -113,6 +113,19 @@ func (f *faultTableFiller) runPlan(reservedForRandom int) error {
 		}
 	}
 	return nil
+}
+
+// countOffered returns how many trials the runner gets to choose from. Until the core has run, others only fill idle workers: the runner
+// would start them before the next trials of the core, which catch more.
+func (f *faultTableFiller) countOffered() int {
+	n, workers := f.player.maxConcurrentRuns(), f.player.runner.Workers
+	if n == 1 || workers == nil {
+		return n
+	}
+	if core := f.table.plan.CoreLeft(); core > 0 {
+		return min(n, max(core, workers()))
+	}
+	return n
 }
 
 // resultOfWorker offers the trials that are likely to come soon, and returns the result of the next one, or the zero value.

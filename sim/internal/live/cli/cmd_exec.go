@@ -245,7 +245,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o runner.Options, a
 	o.Expect, o.Announce, o.Note, o.Asked = c.expect, c.warn, c.note, askEarly(flagsFor, c.warn)
 	o.Found = func(b props.Broken, s schedule.Schedule) {
 		found = fmt.Sprintf("a run has broken %q; ", brokenClaim(t, b.Property))
-		c.note(plainWords(t, found+"the test "+runner.Describe(s)))
+		c.announce(plainWords(t, found+"the test "+runner.Describe(s)))
 	}
 	outer := ctx // a refused connection does not end it
 	ctx, stop := context.WithCancel(ctx)

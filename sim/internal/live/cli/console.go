@@ -107,6 +107,15 @@ func (c *console) expect(left time.Duration) {
 	}
 }
 
+// announce adds news to the log. Without a terminal it prints them too, as progress, because the next such line may be 30 s away.
+func (c *console) announce(text string) {
+	if c.note(text); c.printsProgress() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		fmt.Fprintln(c.err, report.Progress{Phase: secret.Hide(text), Took: clock.RealSince(c.began)})
+	}
+}
+
 // clear removes the line of progress.
 func (c *console) clear() { c.tell("") }
 

@@ -12,11 +12,14 @@ import (
 // logEvery is the time between two lines of progress if there is no terminal.
 var logEvery = report.LogEvery
 
+// printsProgress reports whether progress gets lines of its own.
+func (p *program) printsProgress() bool { return !screen.Terminal(p.err) && !p.json }
+
 // progressLog returns a function that prints a line of progress from time to time, if there is no terminal for a gauge.
 // It is safe for concurrent use.
 func (p *program) progressLog() func(line func() string) {
 	var mu sync.Mutex
-	logs, logged := !screen.Terminal(p.err) && !p.json, clock.Real()
+	logs, logged := p.printsProgress(), clock.Real()
 	return func(line func() string) {
 		mu.Lock()
 		defer mu.Unlock()

@@ -57,6 +57,7 @@ func readExec(p corpus.Play, s site, end ending) (corpus.Outcome, error) {
 	}
 	details, _ := os.ReadFile(filepath.Join(s.out, "details.log")) // a test that ends early has none
 	o.Output += string(details) + textsOf(end.stdout)
+	o.Runs = result.Runs
 	o.Broken, o.Schedule = result.Broken, filepath.Join(filepath.Dir(result.File), "schedule")
 	o.Cause, o.Client, o.Setting = result.Story.Cause.Name, result.Story.Cause.Client, result.Story.Cause.Setting
 	for _, a := range result.Answers {

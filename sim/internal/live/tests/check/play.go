@@ -115,6 +115,10 @@ func (r *runner) playAt(ctx context.Context, p corpus.Play, s site) error {
 		return fmt.Errorf("%w\n  command: %q\n%s", err, args, indented(cmp.Or(outcome.Output, end.all())))
 	}
 	r.printf("  %s: %s\n", p.Role, summary(outcome))
+	if p.Depth == corpus.Search && outcome.Runs > 0 && len(outcome.Broken) > 0 {
+		r.printf("  caught in run %d\n", outcome.Runs)
+		r.catches = append(r.catches, outcome.Runs)
+	}
 	if !r.record {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +24,8 @@ type runner struct {
 	keys   []ledger.Key // of all checks, not only the chosen ones
 	passes ledger.Ledger
 	tree   tree // at the start, when the binaries are built
+	// catches has the number of the run in which each search of `live exec` has found its mistake.
+	catches []int
 }
 
 func (r *runner) printf(format string, args ...any) { fmt.Fprintf(r.out, format, args...) }
@@ -98,6 +101,7 @@ func (r *runner) runAll(ctx context.Context, checks []check) error {
 			}
 		}
 	}
+	r.printCatches()
 	r.printf("%d passed, %d failed, %d not run, in %s\n", passed, len(failed), left, r.now().Sub(began).Round(time.Second))
 	switch {
 	case len(failed) > 0:
@@ -108,6 +112,15 @@ func (r *runner) runAll(ctx context.Context, checks []check) error {
 		return errors.New("no check fits into the time of --for")
 	}
 	return nil
+}
+
+// printCatches says how many mistakes a test for a pull request would have found.
+func (r *runner) printCatches() {
+	const firstRuns = 12
+	if all := len(r.catches); all > 1 {
+		early := slices.DeleteFunc(slices.Clone(r.catches), func(run int) bool { return run > firstRuns })
+		r.printf("%d of the %d catches of `live exec` came in its first %d runs\n", len(early), all, firstRuns)
+	}
 }
 
 // runOne does not count the time for installing and building, which the next run may not need.

@@ -16,6 +16,8 @@ type Outcome struct {
 	Broken, Held []string // claims
 	// Missed says why the faults of a replay have shown nothing, and is empty if all have struck.
 	Missed string
+	// Runs is how many `live exec` has made.
+	Runs int
 
 	Cause, Client string
 	Setting       string // the cure for that client
