@@ -27,8 +27,8 @@ func (c Campaign) IsLong() bool {
 // enumerates reports whether all single faults take the place of random schedules.
 func (c Campaign) enumerates() bool { return c.EveryFault || c.Explores > 0 }
 
-// UsefulProcesses returns how many of its Workers should share a long campaign, with the main process.
-func (c Campaign) UsefulProcesses() int {
+// usefulProcesses returns how many of its Workers should share a long campaign, with the main process.
+func (c Campaign) usefulProcesses() int {
 	if hasOpenEnd := c.Schedules <= 0 && (c.For != 0 || c.enumerates()); hasOpenEnd {
 		return c.Workers
 	}

@@ -14,7 +14,7 @@
 //  3. table.go fills the table. failed_cells.go begins with the cells that failed last time, and problems.go groups the failures of
 //     a campaign that keeps going. postponed.go knows the failures that do not end it.
 //  4. random.go plays random schedules, with package sim/internal/decide/growth. A simulation plays them in batches.go, and
-//     jobs.go shares these and the runs of the table among processes.
+//     jobs.go shares these and the runs of the table among the processes that workers.go starts.
 //  5. choose.go looks for a more common fault with the same failure, such as one from package sim/internal/decide/everyday.
 //  6. shrink.go and shrink_values.go make it small, with package sim/internal/decide/shrink.
 //  7. report_failure.go reports the failure. bound.go finds how long its fault must last, with package sim/internal/decide/bound.

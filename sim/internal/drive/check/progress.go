@@ -37,7 +37,7 @@ func (c testCampaign) newProgressPrinter(test string) func(*campaign.Report) boo
 			return true
 		}
 		nextLineAt = took + max(report.LogEvery, took/10) // the longer it runs, the fewer lines
-		line := report.Progress{Phase: fit.Count(r.Schedules, "schedule"), Took: took, Left: c.timeLeft(r, took)}
+		line := report.Progress{Phase: fit.Count(r.Schedules, "schedule"), Took: took, Left: c.TimeLeft(r, took)}
 		if mustExplain && line.Left > 0 {
 			mustExplain = false
 			fmt.Fprintf(os.Stderr, "hopcheck: %s: %s\n", test, c.World.Hop.Timing.Expectation(line.Left))
@@ -45,17 +45,4 @@ func (c testCampaign) newProgressPrinter(test string) func(*campaign.Report) boo
 		fmt.Fprintf(os.Stderr, "hopcheck: %s: %s\n", test, line)
 		return true
 	}
-}
-
-// timeLeft estimates how much longer a campaign runs. It returns 0 if that is not known.
-func (c testCampaign) timeLeft(r *campaign.Report, took time.Duration) (left time.Duration) {
-	if all := max(r.Planned, r.Expected); all > r.Schedules {
-		left = time.Duration(float64(took) * float64(all-r.Schedules) / float64(r.Schedules))
-	}
-	endsOnlyByTime := c.Schedules == 0 && !c.EveryFault
-	timeLimitComesFirst := left == 0 || c.For-took < left || endsOnlyByTime
-	if c.For > 0 && timeLimitComesFirst {
-		return c.For - took
-	}
-	return left
 }

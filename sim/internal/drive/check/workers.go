@@ -3,7 +3,6 @@ package check
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/hopcheck/hopcheck/sim/internal/drive/campaign"
 	"github.com/hopcheck/hopcheck/sim/internal/drive/workerpool"
@@ -57,44 +56,19 @@ func (c testCampaign) runWithWorkers(t *testing.T) (*campaign.Report, error) {
 		c.Asked = newQuestionPrinter(t.Name())
 	}
 	c.Progress = c.newProgressPrinter(t.Name())
-	if measuresCoverage := testing.CoverMode() != ""; c.Workers > 1 && !measuresCoverage { // the runs of a worker would not count for it
-		args := append(workerpool.TestArguments(t.Name()), fmt.Sprint("-hopcheck.seed=", c.Seed))
-		pool, err := workerpool.Start(workerpool.Task{Test: t.Name(), Nth: campaignsBegun[t]}, 0, args, nil)
-		defer pool.Close()
-		if err != nil {
-			t.Logf("hopcheck: not all cores are used: %v", err)
-		} else {
-			c.WorkerPool = pool
-			c.Progress = c.startingWorkers(t)
-		}
+	if measuresCoverage := testing.CoverMode() != ""; c.Workers <= 1 || measuresCoverage { // the runs of a worker would not count for it
+		return c.Run(t)
 	}
-	report, err := c.Run(t)
+	args := append(workerpool.TestArguments(t.Name()), fmt.Sprint("-hopcheck.seed=", c.Seed))
+	pool, err := workerpool.New(workerpool.Task{Test: t.Name(), Nth: campaignsBegun[t]}, args, nil)
+	defer pool.Close()
+	if err != nil {
+		t.Logf("hopcheck: not all cores are used: %v", err)
+		return c.Run(t)
+	}
+	report, err := c.RunWithPool(t, pool)
 	if err != nil || report.Failure != nil || report.Interrupted != nil {
 		return report, err
 	}
-	return report, c.WorkerPool.Check(t.Logf)
-}
-
-// startingWorkers returns c.Progress, which now also starts the workers that are worth it. A long campaign gets them at once.
-func (c testCampaign) startingWorkers(t *testing.T) func(*campaign.Report) bool {
-	// Most mistakes show within the first second. A worker needs a few to start, and a usual test has jobs for only some at once.
-	const alone, perProcess, mostProcesses = time.Second, 3 * time.Second, 8
-	began, started := time.Now(), 0
-	grow := func(processes int) {
-		if more := processes - 1 - started; more > 0 {
-			started += more
-			if err := c.WorkerPool.AddWorkers(more); err != nil {
-				t.Logf("hopcheck: not all cores are used: %v", err)
-			}
-		}
-	}
-	if c.IsLong() {
-		grow(c.UsefulProcesses())
-	}
-	return func(r *campaign.Report) bool {
-		if took := time.Since(began); took > alone && r.Failure == nil {
-			grow(min(c.Workers, mostProcesses, int(c.timeLeft(r, took)/perProcess)))
-		}
-		return c.Progress(r)
-	}
+	return report, pool.Check(t.Logf)
 }

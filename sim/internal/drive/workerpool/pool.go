@@ -50,9 +50,9 @@ func ParentPoolIfWorker() *Pool {
 	return p
 }
 
-// Start runs this program again in more processes, with some arguments and a standard input. They find the task, which needs no Dir and
-// no Lead, by [ParentPoolIfWorker]. Call [Pool.Close] even after an error.
-func Start(about Task, workers int, args []string, input []byte) (*Pool, error) {
+// New returns a pool without workers. Each one that is added runs this program again, with some arguments and a standard input. It finds
+// the task, which needs no Dir and no Lead, by [ParentPoolIfWorker]. Call [Pool.Close] even after an error.
+func New(about Task, args []string, input []byte) (*Pool, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -90,7 +90,7 @@ func Start(about Task, workers int, args []string, input []byte) (*Pool, error) 
 		p.workers = append(p.workers, cmd)
 		return nil
 	}
-	return p, p.AddWorkers(workers)
+	return p, nil
 }
 
 // AddWorkers starts more.

@@ -133,16 +133,14 @@ func (w worker) newProgressSender() func(*campaign.Report) bool {
 	}
 }
 
-// runWithWorkers lets copies of this process share a long campaign. They get the same job.
-func runWithWorkers(t *testing.T, c campaign.Campaign, job []byte) (_ *campaign.Report, err error) {
-	if c.IsLong() { // even without workers, the pool replaces a process whose memory has grown
-		c.WorkerPool, err = workerpool.Start(workerpool.Task{}, c.UsefulProcesses()-1, []string{workerCommand}, job)
-		defer c.WorkerPool.Close()
-		if err != nil {
-			return nil, fmt.Errorf("starting a worker: %w", err)
-		}
+// runWithWorkers lets copies of this process share a campaign that lasts. They get the same job.
+func runWithWorkers(t *testing.T, c campaign.Campaign, job []byte) (*campaign.Report, error) {
+	pool, err := workerpool.New(workerpool.Task{}, []string{workerCommand}, job)
+	defer pool.Close()
+	if err != nil {
+		return nil, fmt.Errorf("making the folder for workers: %w", err)
 	}
-	return c.Run(t)
+	return c.RunWithPool(t, pool) // even without workers, the pool replaces a process whose memory has grown
 }
 
 // runBriefly runs a campaign whose table gets only a third of the schedules.
