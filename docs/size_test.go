@@ -29,8 +29,7 @@ func TestSize(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	upgrades, _ := filepath.Glob("../docs/releases/*.md") // the pattern is valid
-	for _, path := range append(append(pages, "../docs/README.md"), upgrades...) {
+	for _, path := range append(pages, "../docs/README.md") {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)

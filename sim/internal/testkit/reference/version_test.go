@@ -30,8 +30,8 @@ func TestVersion(t *testing.T) {
 }
 
 func TestReleaseIsListed(t *testing.T) {
-	const path = root + "/docs/guides/upgrading.md"
-	if page, _ := os.ReadFile(path); !strings.Contains(string(page), "\n| "+release.Number()+" |") {
-		t.Errorf("the table of releases in %s has no row for %s", path, release.Number())
+	const path = root + "/docs/changelog.md"
+	if page, _ := os.ReadFile(path); !strings.Contains(string(page), "\n## "+release.Number()+"\n") {
+		t.Errorf("%s has no section for %s", path, release.Number())
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// number is also read by .ci/dist. docs/guides/upgrading.md lists all releases.
+// number is also read by .ci/dist. docs/changelog.md lists all releases.
 const number = "0.8.0"
 
 const module = "github.com/hopcheck/hopcheck"
