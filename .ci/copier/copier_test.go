@@ -12,8 +12,10 @@ import (
 )
 
 var (
-	records = flag.Int("records", 40, "how many a run has")
-	samples = flag.String("samples", "", "a file of samples")
+	records    = flag.Int("records", 40, "how many a run has")
+	partitions = flag.Int("partitions", 0, "how many the input has")
+	replicas   = flag.Int("replicas", 0, "how many the program has")
+	samples    = flag.String("samples", "", "a file of samples")
 )
 
 // copier writes each order to the topic archive. The wrong one commits first.
@@ -42,7 +44,7 @@ func copier(wrong bool) sim.Hop {
 		}
 		return nil
 	}
-	return sim.Hop{Run: run, Records: *records, Input: []sim.Samples{{File: *samples}}}
+	return sim.Hop{Run: run, Records: *records, Partitions: int32(*partitions), Replicas: *replicas, Input: []sim.Samples{{File: *samples}}}
 }
 
 func TestPasses(t *testing.T) { sim.CheckHop(t, copier(false)) }

@@ -69,9 +69,9 @@ func (h Hop) checkSinks() error {
 	return nil
 }
 
-// The limits of a hop. A run keeps all its events in memory.
+// The limits of a hop. A run keeps all its events in memory, and one with 100,000 steady records takes minutes of CPU.
 const (
-	mostRecords    = 100_000
+	mostRecords    = 20_000
 	mostPartitions = 1000
 	mostReplicas   = 100
 )

@@ -115,7 +115,7 @@ func (r *runner) playAt(ctx context.Context, p corpus.Play, s site) error {
 		return fmt.Errorf("%w\n  command: %q\n%s", err, args, indented(cmp.Or(outcome.Output, end.all())))
 	}
 	r.printf("  %s: %s\n", p.Role, summary(outcome))
-	if p.Depth == corpus.Search && outcome.Runs > 0 && len(outcome.Broken) > 0 {
+	if p.Depth == corpus.Search && p.Mode == corpus.Exec && len(outcome.Broken) > 0 {
 		r.printf("  caught in run %d\n", outcome.Runs)
 		r.catches = append(r.catches, outcome.Runs)
 	}

@@ -16,7 +16,7 @@ type Outcome struct {
 	Broken, Held []string // claims
 	// Missed says why the faults of a replay have shown nothing, and is empty if all have struck.
 	Missed string
-	// Runs is how many `live exec` has made.
+	// Runs is how many `live exec` has made after those without faults.
 	Runs int
 
 	Cause, Client string
