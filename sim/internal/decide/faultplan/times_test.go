@@ -20,8 +20,8 @@ func TestTimesOfFaults(t *testing.T) {
 		"strict":     {Options{Long: true}, 8, 0, short + "6 in 3m0s: down 3m0s, down 3m0s, delay 1m10s, down 1m0s, down 1m0s, pause 50s, "},
 		"one worker": {Options{Long: true}, 1, 5, short + "1 in 3m0s: down 3m0s, "},
 		"lowered":    {Options{Long: true, Outage: 2 * time.Second}, 8, 0, "down 2s, delay 2s, down 2s, down 2s, down 2s, "},
-		"jumps":      {Options{Jumps: true}, 1, 0, "pause 50s, down 3m0s, delay 1m10s, down 1m0s, down 3m0s, down 1m0s, "},
-		"raised":     {Options{Jumps: true, Outage: time.Hour}, 1, 0, "pause 50s, down 1h0m0s, delay 1m10s, down 1m0s, down 1h0m0s, down 1m0s, "},
+		"jumps":      {Options{Jumps: true}, 1, 0, "down 3m0s, pause 50s, delay 1m10s, down 1m0s, down 3m0s, down 1m0s, "},
+		"raised":     {Options{Jumps: true, Outage: time.Hour}, 1, 0, "down 1h0m0s, pause 50s, delay 1m10s, down 1m0s, down 1h0m0s, down 1m0s, "},
 	} {
 		c.Procs, c.Verbs, c.RealTime = []string{"program/0"}, []string{"down", "delay", "pause"}, true
 		p, got := New(c.Options), ""

@@ -61,11 +61,11 @@ func (c testCampaign) runWithWorkers(t *testing.T) (*campaign.Report, error) {
 	}
 	args := append(workerpool.TestArguments(t.Name()), fmt.Sprint("-hopcheck.seed=", c.Seed))
 	pool, err := workerpool.New(workerpool.Task{Test: t.Name(), Nth: campaignsBegun[t]}, args, nil)
-	defer pool.Close()
 	if err != nil {
 		t.Logf("hopcheck: not all cores are used: %v", err)
 		return c.Run(t)
 	}
+	defer pool.Close()
 	report, err := c.RunWithPool(t, pool)
 	if err != nil || report.Failure != nil || report.Interrupted != nil {
 		return report, err

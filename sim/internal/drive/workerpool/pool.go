@@ -3,6 +3,7 @@ package workerpool
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -51,7 +52,7 @@ func ParentPoolIfWorker() *Pool {
 }
 
 // New returns a pool without workers. Each one that is added runs this program again, with some arguments and a standard input. It finds
-// the task, which needs no Dir and no Lead, by [ParentPoolIfWorker]. Call [Pool.Close] even after an error.
+// the task, which needs no Dir and no Lead, by [ParentPoolIfWorker].
 func New(about Task, args []string, input []byte) (*Pool, error) {
 	self, err := os.Executable()
 	if err != nil {
@@ -61,13 +62,13 @@ func New(about Task, args []string, input []byte) (*Pool, error) {
 	if err != nil {
 		return nil, err
 	}
-	ctx, stop := context.WithCancel(context.Background())
-	p := &Pool{Task: Task{about.Test, about.Nth, dir, os.Getpid()}, stopWorkers: stop}
-	task, _ := json.Marshal(p.Task)          // strings and numbers cannot fail
 	inputPath := filepath.Join(dir, "input") // a pipe would need a goroutine
 	if err := os.WriteFile(inputPath, input, 0o600); err != nil {
-		return p, err
+		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
+	ctx, stop := context.WithCancel(context.Background())
+	p := &Pool{Task: Task{about.Test, about.Nth, dir, os.Getpid()}, stopWorkers: stop}
+	task, _ := json.Marshal(p.Task) // strings and numbers cannot fail
 	p.startWorker = func() error {
 		cmd := exec.CommandContext(ctx, self, args...)
 		cmd.Dir, cmd.Env = firstDir, append(os.Environ(), variable+"="+string(task))

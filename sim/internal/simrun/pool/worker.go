@@ -136,10 +136,10 @@ func (w worker) newProgressSender() func(*campaign.Report) bool {
 // runWithWorkers lets copies of this process share a campaign that lasts. They get the same job.
 func runWithWorkers(t *testing.T, c campaign.Campaign, job []byte) (*campaign.Report, error) {
 	pool, err := workerpool.New(workerpool.Task{}, []string{workerCommand}, job)
-	defer pool.Close()
 	if err != nil {
 		return nil, fmt.Errorf("making the folder for workers: %w", err)
 	}
+	defer pool.Close()
 	return c.RunWithPool(t, pool) // even without workers, the pool replaces a process whose memory has grown
 }
 
