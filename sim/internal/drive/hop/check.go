@@ -69,7 +69,7 @@ func (h Hop) checkSinks() error {
 	return nil
 }
 
-// The limits of a hop. A run keeps all its events in memory, and one with 100,000 steady records takes minutes of CPU.
+// The limits of a hop. A run keeps all its events in memory, and must end before the watchdog takes it for a program that spins.
 const (
 	mostRecords    = 20_000
 	mostPartitions = 1000

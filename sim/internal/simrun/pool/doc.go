@@ -2,7 +2,7 @@
 // at the same time. The command itself never simulates.
 //
 // Such a process runs one campaign, or replays some schedules. A campaign that lasts starts further workers, in the same way as in a Go test:
-// see batches.go in package campaign.
+// see workers.go in package campaign.
 //
 // pool.go starts a process and reads its messages. search.go asks it for a campaign. worker.go and frame.go run in it.
 package pool

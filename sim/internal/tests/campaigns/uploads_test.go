@@ -18,8 +18,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/testkit/simtest"
 )
 
-// movesUpload copies the object that a record refers to. If there is none, it calls missing and goes on.
-func movesUpload(missing func(id string), careless bool) work {
+// movesUpload copies the object that a record refers to. If that object does not exist, it tells onMissing, and skips the record.
+func movesUpload(onMissing func(id string), careless bool) work {
 	return func(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
 		var upload struct{ ID string }
 		if err := json.Unmarshal(r.Value, &upload); err != nil {
@@ -28,7 +28,7 @@ func movesUpload(missing func(id string), careless bool) work {
 		store := sim.EnvOf(ctx).Objects
 		body, _, err := store.Get(ctx, "staged/"+upload.ID+".json")
 		if errors.Is(err, fs.ErrNotExist) {
-			missing(upload.ID)
+			onMissing(upload.ID)
 			return nil
 		} else if err != nil {
 			return err
