@@ -35,7 +35,7 @@
 //   - landing.go (options, start and end), landing_loop.go (polls), landing_partition.go (the state of a
 //     partition), landing_record.go or landing_block.go (what is stored), landing_dlq.go, landing_body.go
 //   - validated.go, validated_loop.go (polls and produces), validated_settle.go (the end of a transaction, and
-//     where to continue), validated_wake.go (a race in the client), validated_origin.go, validated_reader.go
+//     where to continue), validated_origin.go, validated_reader.go
 //   - tile.go, tile_batch.go (a batch, step by step), tile_recovery.go (where a run starts), tile_checkpoint.go
 //     and tile_sinklog.go (the logs), tile_parquet.go, tile_source.go, tile_store.go, tile_errors.go,
 //     tile_reader.go

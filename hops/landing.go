@@ -113,9 +113,8 @@ func NewLanding(cfg LandingConfig) (*Landing, error) {
 func (l *Landing) options() []kgo.Opt {
 	balancer := kgo.ServerSideBalancer()
 	if l.cfg.Classic {
-		// Eager: every rebalance revokes all partitions. With a cooperative balancer, a busy member that the group
-		// has removed joins again under a new id and keeps its partitions. It is not told that they were lost, and
-		// could commit old offsets over those of the owner in between.
+		// Eager: every rebalance revokes all partitions. So no member can keep old records, and commit their offsets
+		// over those of another owner.
 		balancer = kgo.Balancers(kgo.StickyBalancer())
 	}
 	return append([]kgo.Opt{

@@ -42,8 +42,8 @@ type ValidatedConfig struct {
 	Backoff time.Duration
 	// CoolDown is the longest wait after a failure. Default 5 s.
 	CoolDown time.Duration
-	// CallTimeout bounds one try to end a transaction or to get the group's offsets. After that its outcome is
-	// unknown. Default 30 s.
+	// CallTimeout bounds one try to abort a transaction or to get the group's offsets. A stop takes at most twice as
+	// long. Default 30 s.
 	CallTimeout time.Duration
 	// Alert, if set, gets the alerts. Run calls it, so it must not block.
 	Alert func(Alert)
@@ -127,9 +127,7 @@ func NewValidated(cfg ValidatedConfig) (*Validated, error) {
 func (v *Validated) options() []kgo.Opt {
 	balancer := kgo.ServerSideBalancer()
 	if v.cfg.Classic {
-		// Eager, for the same reason as in landing: with a cooperative balancer, a member that the group has
-		// removed keeps its partitions and is not told. The session only looks at its callbacks. It would commit
-		// what it had polled before, under its new generation.
+		// Eager, as in landing: each rebalance revokes all partitions, so the session aborts its transaction.
 		balancer = kgo.Balancers(kgo.StickyBalancer())
 	}
 	return append([]kgo.Opt{
@@ -146,7 +144,6 @@ func (v *Validated) options() []kgo.Opt {
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.OnPartitionsRevoked(v.gone),
 		kgo.OnPartitionsLost(v.gone),
-		kgo.WithHooks(new(fetchWaker)),
 		kgo.RequiredAcks(kgo.AllISRAcks()),
 		// Give up a produce request while there is still time to abort.
 		kgo.ProduceRequestTimeout(max(v.cfg.TransactionTimeout/6, 100*time.Millisecond)),
@@ -161,7 +158,7 @@ func (v *Validated) options() []kgo.Opt {
 
 // Run copies until ctx ends. Then it commits or aborts its transaction, leaves the group and returns nil. It
 // returns early with a [*FencedError] if it was fenced, and with another error if the broker refuses the producer
-// for good.
+// for good, or does not say how a transaction has ended.
 func (v *Validated) Run(ctx context.Context) error {
 	if v.started.Swap(true) {
 		return errors.New("validated: Run was called before")

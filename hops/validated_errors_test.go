@@ -40,7 +40,6 @@ func TestValidatedAnswers(t *testing.T) {
 		{kmsg.EndTxn, kerr.ConcurrentTransactions, false},
 		{kmsg.EndTxn, kerr.CoordinatorLoadInProgress, false},
 		{kmsg.EndTxn, kerr.NotCoordinator, false},
-		{kmsg.EndTxn, kerr.UnknownServerError, false},
 		{kmsg.EndTxn, kerr.RequestTimedOut, false},
 		{kmsg.EndTxn, kerr.TransactionAbortable, false},
 		{kmsg.EndTxn, kerr.ProducerFenced, true},
@@ -69,6 +68,28 @@ func TestValidatedAnswers(t *testing.T) {
 			}
 		}
 	}
+}
+
+// After UNKNOWN_SERVER_ERROR, the commit may have happened or not. The life ends, and the next one finds that out.
+func TestValidatedUnknownEnd(t *testing.T) {
+	eachProtocol(t, func(t *testing.T, group func(*ValidatedConfig)) {
+		inPipe(t, 1, func(t *testing.T, p *pipe) {
+			p.append(0, p.good(2)...)
+			p.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.EndTxn}, Err: kerr.UnknownServerError, Count: 1})
+			l := p.start("a", quickly, group)
+			wait(20)
+			if len(l.ended) == 0 {
+				t.Fatal("it goes on")
+			}
+			if err := l.stop(); !errors.Is(err, kerr.UnknownServerError) {
+				t.Errorf("ended with %v", err)
+			}
+			p.start("a", quickly, group)
+			p.append(0, p.good(2)...)
+			wait(120)
+			p.wants(map[int32][]int64{0: upTo(4)})
+		})
+	})
 }
 
 // answered checks that a life ended if the answers were final, and otherwise has

@@ -16,16 +16,17 @@ import (
 // error.
 const abortTries = 20
 
-// end ends the transaction, and reports whether it is known to be committed. If the outcome is unknown, it aborts
-// the transaction. The client then initialises its producer id again with its present epoch, so the broker refuses
-// it if another process has the transactional id by now. A commit that is still in flight takes effect before
-// that, or never. An error ends Run.
+// end ends the transaction, and reports whether it is known to be committed. After an error, it aborts what is left
+// of the transaction. An error ends Run.
+//
+// It sets no deadline: the client sends EndTxn again until the coordinator answers, and a session that has given up
+// cannot go on. Nor can it after UNKNOWN_SERVER_ERROR, which leaves the outcome unknown. The next start reads the
+// group's offsets.
 func (v *Validated) end(ctx context.Context, commit kgo.TransactionEndTry) (bool, error) {
-	call, cancel := context.WithTimeout(ctx, v.cfg.CallTimeout)
-	defer cancel()
-	committed, err := v.session.End(call, commit)
+	committed, err := v.session.End(ctx, commit)
 	for n := 0; err != nil; n++ {
-		if isFenced(err) || errors.Is(err, kgo.ErrClientClosed) || n == abortTries {
+		isOver := errors.Is(err, kgo.ErrClientClosed) || errors.Is(err, kerr.UnknownServerError)
+		if isOver || isFenced(err) || n == abortTries {
 			return false, fmt.Errorf("ending a transaction: %w", err)
 		}
 		v.alert(AlertAborted, "ending a transaction: %v", err)
@@ -49,18 +50,12 @@ func (v *Validated) abort(ctx context.Context) error {
 }
 
 // rewind gets the group's committed offsets from the broker, and sets the position to them. The session has
-// rewound already, but only to the commits that it knows. If the response to a commit was lost, these are too old,
-// and records would be copied twice. rewind returns when it succeeds or ctx ends. An error ends Run.
+// rewound already, but only to the commits that it knows. If a commit was applied and its retry has failed, these are too
+// old, and records would be copied twice. rewind returns when it succeeds or ctx ends. An error ends Run.
 func (v *Validated) rewind(ctx context.Context) error {
 	for ctx.Err() == nil {
 		before := v.moved()
-		// Outside a transaction this sends no request. But the session calls gone only once between two calls of
-		// End, and now it can do so again.
-		_, err := v.session.End(ctx, kgo.TryAbort)
-		var offsets map[string]map[int32]kgo.EpochOffset
-		if err == nil {
-			offsets, err = v.committed(ctx)
-		}
+		offsets, err := v.committed(ctx)
 		switch {
 		case err == nil && v.setOffsets(offsets, before):
 			return nil

@@ -161,9 +161,8 @@ func keptPartitions(h *model.History, commit *model.Event) string {
 	if !kept {
 		return ""
 	}
-	return ". The group had removed this member, and it joined again. franz-go's cooperative balancer " +
-		"then keeps the partitions of before, without OnPartitionsLost: use kgo.StickyBalancer() or " +
-		"kgo.ServerSideBalancer()"
+	return ". The group had removed this member, and it joined again. Drop the records of lost partitions, as in " +
+		"kgo.OnPartitionsLost. With a cooperative balancer, franz-go calls that only since v1.22.4"
 }
 
 func checkMonotonic(h *model.History, group string) (f Findings) {

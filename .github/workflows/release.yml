@@ -16,7 +16,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: "1.27" # its newest patch, as in the tests. go.mod has only the lowest one
+          check-latest: true
       - run: .ci/publish "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}

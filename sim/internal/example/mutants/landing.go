@@ -95,7 +95,7 @@ func registerLanding() {
 	})
 	register(Mutant{
 		Name: "cooperative-balancer", Case: "S37",
-		Says:   "with franz-go's default cooperative balancer, an evicted member rejoins and commits stale offsets",
+		Says:   "with a cooperative balancer, an evicted member keeps its records, rejoins and commits stale offsets",
 		World:  with(worlds.Landing("landing-classic", classicMembers), cooperative),
 		Breaks: "commit-monotonic",
 	})
@@ -325,11 +325,12 @@ func (s shortBlocks) PutIf(ctx context.Context, key string, body []byte, etag st
 
 var classicMembers = worlds.Setup{Replicas: 2, Classic: true}
 
-// cooperative uses a balancer with which franz-go does not always report lost partitions
-// (docs/decisions/0005-eager-classic-landing.md).
+// cooperative keeps its partitions through a rebalance, and also its records if they are lost. Up to v1.22.3, franz-go
+// did not always report that loss.
 func cooperative(ctx context.Context, env sim.Env) error {
 	config := classicMembers.Config(env)
-	config.Kafka = append(config.Kafka, kgo.Balancers(kgo.CooperativeStickyBalancer())) // the mistake
+	config.Kafka = append(config.Kafka, kgo.Balancers(kgo.CooperativeStickyBalancer()),
+		kgo.OnPartitionsLost(func(context.Context, *kgo.Client, map[string][]int32) {})) // the mistake
 	landing, err := hops.NewLanding(config)
 	if err != nil {
 		return err

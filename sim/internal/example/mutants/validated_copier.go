@@ -63,8 +63,8 @@ func registerValidatedCopier() {
 	})
 	register(Mutant{
 		Name: "stale-rewind", Case: "A10",
-		Says:   "a commit that timed out counts as failed: the program aborts, and rewinds to stale cached offsets",
-		World:  withProcess(validatedOne(), "validated", copying{ended: endInTime}.run),
+		Says:   "a commit that timed out counts as failed: the program rewinds to stale cached offsets",
+		World:  withProcess(validatedOne(), "validated", rewindsAfterSlowCommit),
 		Breaks: "exactly-once",
 	})
 }
@@ -254,25 +254,27 @@ func (o copying) reinitialising(ctx context.Context, env sim.Env) error {
 	}
 }
 
-// endInTime aborts a transaction that may be committed. Then the session goes back to the last offsets that it
-// knows to be committed. A commit whose response was lost is not among them. The reports are twmb/franz-go#1207
-// and #1052.
-func endInTime(ctx context.Context, c *copier) (bool, error) {
-	committed, err := endSoon(ctx, c)
-	if err == nil {
-		return committed, nil
-	}
-	c.Alert("commit-failed", err.Error())
-	if _, err := c.End(ctx, kgo.TryAbort); err != nil {
-		return false, err
-	}
-	return true, nil // the mistake: only the group knows where to continue
-}
-
-// endSoon limits how long a commit can take, so that the program can be stopped.
-func endSoon(ctx context.Context, c *copier) (bool, error) {
+// rewindsAfterSlowCommit takes a slow commit for one that has failed, and goes back to the first records of that
+// transaction. The reports are twmb/franz-go#1207 and #1052.
+func rewindsAfterSlowCommit(ctx context.Context, env sim.Env) error {
 	const patience = 5 * time.Second // virtual
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	return c.End(ctx, kgo.TryCommit)
+	var cached map[int32]kgo.EpochOffset
+	remember := func(_ context.Context, _ *copier, records []*kgo.Record) error {
+		cached = make(map[int32]kgo.EpochOffset)
+		for _, r := range slices.Backward(records) {
+			cached[r.Partition] = kgo.EpochOffset{Epoch: r.LeaderEpoch, Offset: r.Offset}
+		}
+		return nil
+	}
+	end := func(ctx context.Context, c *copier) (bool, error) {
+		began := time.Now()
+		committed, err := c.End(ctx, kgo.TryCommit)
+		if err == nil && time.Since(began) >= patience {
+			c.Alert("commit-failed", "the commit has timed out")
+			// The mistake: only the group knows where to continue.
+			c.Client().SetOffsets(map[string]map[int32]kgo.EpochOffset{env.Of(bus.Progress): cached})
+		}
+		return committed, err
+	}
+	return copying{inside: remember, ended: end}.run(ctx, env)
 }

@@ -1,9 +1,11 @@
 package mutants
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -103,4 +105,11 @@ func TestValidatedControl(t *testing.T) {
 			}
 		})
 	}
+}
+
+// endSoon gives up on a slow commit. The copier then exits, and its next start asks the group where to continue.
+func endSoon(ctx context.Context, c *copier) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	return c.End(ctx, kgo.TryCommit)
 }

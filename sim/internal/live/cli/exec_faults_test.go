@@ -61,11 +61,6 @@ func withHabits(servers string, words []string) error {
 		return err
 	}
 	defer client.Close()
-	go func() { // a race in franz-go v1.22.3 can stop a member from fetching: see hops/validated_wake.go
-		for range time.Tick(time.Second) {
-			client.ResumeFetchTopics()
-		}
-	}()
 	if has("listens") && !listen(filepath.Join(os.Getenv("HOPCHECK_DIR"), "address")) {
 		note("port taken")
 		for _, generation := client.GroupMetadata(); generation < 0; _, generation = client.GroupMetadata() {
