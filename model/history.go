@@ -18,7 +18,7 @@ type History struct {
 func (h *History) Append(e Event) *Event {
 	e.Seq = int64(len(h.events)) + 1
 	if len(h.events) == cap(h.events) {
-		h.Grow(min(3*len(h.events), 1024)) // append would copy a usual run five times
+		h.Grow(max(min(3*len(h.events), 1024), len(h.events)/2)) // append would copy a usual run five times
 	}
 	h.events = append(h.events, e)
 	return &h.events[len(h.events)-1]

@@ -1,22 +1,32 @@
 package input
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// statusLine is what kcat and kafka-console-consumer print between the records.
-var statusLine = regexp.MustCompile(`(?m)^(% |Processed a total of \d+ messages).*`)
-
-func withoutStatusLines(text []byte) []byte { return statusLine.ReplaceAll(text, nil) }
+// withoutStatusLines empties the lines that kcat and kafka-console-consumer print between the records.
+func withoutStatusLines(text []byte) []byte {
+	kept := make([]byte, 0, len(text))
+	for line := range bytes.Lines(text) {
+		if bytes.HasPrefix(line, []byte("% ")) || bytes.HasPrefix(line, []byte("Processed a total of ")) {
+			line = []byte("\n")
+		}
+		kept = append(kept, line...)
+	}
+	return kept
+}
 
 // unwrapKcat takes key, headers and value out of a line of kcat -J. It leaves any other sample as it is.
 func (t *template) unwrapKcat() error {
+	if !bytes.Contains(t.value, []byte(`"payload"`)) {
+		return nil
+	}
 	var line struct{ Topic, Partition, Offset, Key, Headers, Payload json.RawMessage }
 	if json.Unmarshal(t.value, &line) != nil || line.Topic == nil || line.Partition == nil || line.Offset == nil || line.Payload == nil {
 		return nil

@@ -92,7 +92,7 @@ func (st *stream) loadJudged(from Samples, records int) (err error) {
 	}
 	st.judged, err = from.parse()
 	st.judged = shortlist(st.judged, records)
-	hideInResults(st.judged)
+	err = cmp.Or(err, admit(st.judged))
 	for i := 0; err == nil && i < len(st.judged); i++ {
 		st.judged[i], err = st.judged[i].identified(from.ID, "")
 	}

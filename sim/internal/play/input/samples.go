@@ -1,6 +1,7 @@
 package input
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -75,20 +76,24 @@ func markIn(text []byte) string {
 // read is parse for samples that may all be sent.
 func (s Samples) read() ([]template, error) {
 	all, err := s.parse()
-	hideInResults(all)
-	return all, err
+	return all, cmp.Or(err, admit(all))
 }
 
-// hideInResults takes time, so call it only for samples that the program may get.
-func hideInResults(all []template) {
+// admit checks the budgets of samples, and hides their values in all results. That takes time, so call it only for those that the
+// program may get.
+func admit(all []template) error {
 	var parts [][]byte
 	for _, t := range all {
+		if err := t.checkBudgets(); err != nil {
+			return err
+		}
 		parts = append(parts, t.key, t.value)
 		for _, h := range t.headers {
 			parts = append(parts, h.Value)
 		}
 	}
 	secret.LearnSamples(parts...)
+	return nil
 }
 
 // parse returns the samples, with the stated key and headers. If no value is stated, the one sample has none.
@@ -120,9 +125,6 @@ func (s Samples) parse() (all []template, err error) {
 		}), headers...)
 		if s.Key != "" {
 			t.setKey(s.Key)
-		}
-		if err := t.checkBudgets(); err != nil {
-			return nil, err
 		}
 	}
 	return all, nil

@@ -38,7 +38,10 @@ func steadyFor(t testing.TB) (done func()) {
 		t.Cleanup(Unsteady)
 	}
 	steady()
-	return func() { <-settings.busy }
+	return func() {
+		collectIfLarge() // or the garbage of the judge would come on top of that of the run
+		<-settings.busy
+	}
 }
 
 // Unsteady gives the process its GOMAXPROCS, GOGC and memory limit back.
@@ -67,13 +70,24 @@ func steady() {
 			debug.SetMemoryLimit(limit)
 		}
 	}
+	if first { // an earlier collection may still sweep in the background
+		collect()
+	}
+	collectIfLarge()
+}
+
+func collectIfLarge() {
+	var m runtime.MemStats
+	if runtime.ReadMemStats(&m); m.HeapAlloc > heapLimit {
+		collect()
+	}
+}
+
+func collect() {
+	runtime.GC()
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
-	if first || m.HeapAlloc > heapLimit { // first: an earlier collection may still sweep in the background
-		runtime.GC()
-		runtime.ReadMemStats(&m)
-		room := max(min(m.HeapAlloc, leastHeap), m.HeapAlloc/4)
-		heapLimit, kept = max(leastHeap, m.HeapAlloc+room), m.HeapAlloc+m.StackInuse
-		debug.SetMemoryLimit(int64(max(runaway, 4*heapLimit)))
-	}
+	room := max(min(m.HeapAlloc, leastHeap), m.HeapAlloc/4)
+	heapLimit, kept = max(leastHeap, m.HeapAlloc+room), m.HeapAlloc+m.StackInuse
+	debug.SetMemoryLimit(int64(max(runaway, 4*heapLimit)))
 }
