@@ -144,20 +144,28 @@ func (e *estimate) leftByFirstRun(took time.Duration, runs, atOnce int) time.Dur
 	return max(time.Duration(1+turns)*e.firstRun-took, time.Second)
 }
 
-// timeLeft returns the estimate within the limits that the user has set.
+// timeLeft returns the estimate within the limits that the user has set. No limit cuts the core short.
 func (r *runner) timeLeft(running int) time.Duration {
 	took, queued := clock.RealSince(r.began), r.soFar.Queued
+	timeFor := func(next []schedule.Schedule) time.Duration {
+		if r.estimate.runs < enoughRuns {
+			return r.estimate.leftByFirstRun(took, len(next), r.pool.pace.workers)
+		}
+		return r.estimate.left(took, next, max(running, 1))
+	}
+	var core time.Duration
+	if table := r.soFar.Table; table != nil && table.CoreLeft > 0 {
+		core = timeFor(queued[:min(table.CoreLeft, len(queued))])
+	}
 	switch {
 	case r.For > 0:
-		return max(r.For-took, time.Second)
+		return max(r.For-took, core, time.Second)
 	case r.Schedules > 0 && r.estimate.runs >= enoughRuns:
-		return took * time.Duration(r.Shard.Share(r.Schedules)-r.soFar.Schedules) / time.Duration(r.estimate.runs)
+		return max(took*time.Duration(r.Shard.Share(r.Schedules)-r.soFar.Schedules)/time.Duration(r.estimate.runs), core)
 	case r.Schedules > 0:
-		return r.estimate.leftByFirstRun(took, r.Shard.Share(r.Schedules)-1, r.pool.pace.workers)
-	case r.estimate.runs < enoughRuns:
-		return r.estimate.leftByFirstRun(took, len(queued), r.pool.pace.workers)
+		return max(r.estimate.leftByFirstRun(took, r.Shard.Share(r.Schedules)-1, r.pool.pace.workers), core)
 	}
-	return r.estimate.left(took, queued, max(running, 1))
+	return timeFor(queued)
 }
 
 // isOverdue reports whether no run has ended for longer than all that are left should take. A stuck program gets five minutes, which

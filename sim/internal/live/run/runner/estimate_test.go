@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/drive/campaign"
+	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -49,6 +50,18 @@ func TestEstimateByFirstRun(t *testing.T) {
 	}
 	if got := new(estimate).leftByFirstRun(time.Second, 5, 4); got != 0 {
 		t.Errorf("without a first run: %v left", got)
+	}
+}
+
+func TestTimeLeftHasTheWholeCore(t *testing.T) {
+	for name, limit := range map[string]Options{"--kills": {Schedules: 2}, "--for": {For: time.Second}} {
+		limit.Workers = 1
+		r := newRunner(t.Context(), Subject{}, limit)
+		r.estimate.firstRun = 10 * time.Second
+		r.soFar = &campaign.Report{Schedules: 1, Table: &cover.Table{CoreLeft: 8}, Queued: make([]schedule.Schedule, 30)}
+		if left := r.timeLeft(1); left < 80*time.Second || left > 90*time.Second {
+			t.Errorf("%s: %v left, want eight more runs of 10 s", name, left)
+		}
 	}
 }
 
