@@ -143,7 +143,7 @@ func (d Deed) String() string {
 func OfHop(d Delivery, hop string, kind Kind) Property {
 	does := map[Kind]string{KindLost: "loses no record", KindDuplicate: "repeats no record", KindTotals: "has the right sums of the records"}
 	return Property{
-		Name: kind.OfHop(hop), Says: "The program " + hop + " " + does[kind] + " that it gets.", Topics: []string{d.Topic},
+		Name: kind.OfHop(hop), Says: "The program " + hop + " " + does[kind] + " that it gets.", Topics: d.Topics(),
 		Check: func(h *model.History) []Broken {
 			var f Findings
 			for _, deed := range d.Deeds(h) {

@@ -51,7 +51,7 @@ func Decisions(runs []*Run) []Decision {
 		s.samples = append(s.samples, list.Map(run.Records, func(rec *record) sample { return sample{run, rec} })...)
 	}
 	for _, step := range s.Steps {
-		if k := runs[0].Sink(step.Sink); k.Role == Results && k.IDs && k.Least == 0 && !slices.Contains(s.open, k.Name) {
+		if k := runs[0].Sink(step.Sink); k.Role == Results && k.IDs && k.Fewest() == 0 && !slices.Contains(s.open, k.Name) {
 			s.open = append(s.open, k.Name)
 		}
 	}

@@ -69,7 +69,8 @@ func Connect(run *Run, hops []Hop) *Pipeline {
 	p := &Pipeline{Hops: hops, Steps: steps(run)}
 	reads := func(hop, sink string) {
 		i := slices.IndexFunc(p.Hops, func(h Hop) bool { return h.Name == hop })
-		if i >= 0 && !slices.Contains(p.Hops[i].Reads, sink) && (sink == run.Source() || list.Without(p.Writers(sink), []string{hop}) != nil) {
+		isInput := sink == run.Source() || slices.Contains(run.Topics(), strings.TrimPrefix(sink, "topic "))
+		if i >= 0 && !slices.Contains(p.Hops[i].Reads, sink) && (isInput || list.Without(p.Writers(sink), []string{hop}) != nil) {
 			p.Hops[i].Reads = append(p.Hops[i].Reads, sink)
 		}
 	}
@@ -92,17 +93,32 @@ func Connect(run *Run, hops []Hop) *Pipeline {
 }
 
 // steps returns who writes where, in the order of the first writes with an ID. Sinks without IDs are last: they may
-// have been written before any input.
+// have been written before any input. A step for several streams comes after all that lead to it, so its last stream counts.
 func steps(run *Run) []Step {
-	first := make(map[Step]int64)
+	type stepOfStream struct {
+		Step
+		topic string
+	}
+	first := make(map[stepOfStream]int64)
 	for _, r := range run.Rows {
-		s, at := Step{HopOf(run.Writer(r)), r.Sink}, r.Since
+		s, at := stepOfStream{Step: Step{HopOf(run.Writer(r)), r.Sink}}, r.Since
 		if r.Of == nil {
 			at += int64(run.History.Len())
+		} else {
+			s.topic = r.Of[0].Topic
 		}
 		if s.Hop != "" && !r.Request && (run.Of(r).Role != Ignored || run.Of(r).Is("topic")) {
 			first[s] = min(cmp.Or(first[s], at), at)
 		}
 	}
-	return slices.SortedFunc(maps.Keys(first), func(a, b Step) int { return cmp.Or(cmp.Compare(first[a], first[b]), cmp.Compare(a.Sink, b.Sink)) })
+	place := make(map[Step]int64)
+	for s, at := range first {
+		if s.topic != "" {
+			place[s.Step] = max(place[s.Step], at)
+		}
+	}
+	for s, at := range first {
+		place[s.Step] = cmp.Or(place[s.Step], at)
+	}
+	return slices.SortedFunc(maps.Keys(place), func(a, b Step) int { return cmp.Or(cmp.Compare(place[a], place[b]), cmp.Compare(a.Sink, b.Sink)) })
 }

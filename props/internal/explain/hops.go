@@ -127,8 +127,11 @@ func lastHops(v *verdict, kind string) (all []Deed) {
 	short := func(s step) bool {
 		return slices.Contains(v.Lacks.Sinks, v.Run.Sink(s.Sink)) && (len(p.Writers(s.Sink)) == 1 || !wrote(s))
 	}
-	for _, s := range list.Filter(p.Steps, func(s step) bool { return short(s) && !list.Any(feeding(p, s), short) }) {
-		for from := feeding(p, s); len(from) > 0 && !list.Any(from, wrote); from = feeding(p, s) {
+	leadingTo := func(s step) []step { // the records of another stream may come in another way
+		return list.Filter(feeding(p, s), func(from step) bool { return !v.Run.Sink(from.Sink).IsForOthers(v.Record) })
+	}
+	for _, s := range list.Filter(p.Steps, func(s step) bool { return short(s) && !list.Any(leadingTo(s), short) }) {
+		for from := leadingTo(s); len(from) > 0 && !list.Any(from, wrote); from = leadingTo(s) {
 			s = from[0]
 		}
 		if !list.Any(all, func(d Deed) bool { return d.Hop == s.Hop }) {

@@ -19,9 +19,12 @@ import (
 func (t *Tally) Flow(breakers map[string]schedule.Schedule, incomplete bool) *cover.Flow {
 	p := t.Behaviour.Pipeline
 	facts := flowFacts{t, breakers, incomplete}
-	f := &cover.Flow{Whole: facts.row(wholePipeline, func(k props.Kind) string { return k.Of(t.Behaviour.Topic) })}
+	f := &cover.Flow{Whole: facts.row(wholePipeline, func(k props.Kind) string { return k.Of(t.Behaviour.Subject()) })}
 	f.Whole.Name = "end to end"
 	f.Whole.Reads = []string{t.Behaviour.Input()}
+	for _, s := range t.Behaviour.Streams {
+		f.Whole.Reads = append(f.Whole.Reads, "topic "+s.Topic)
+	}
 	for _, s := range p.Steps {
 		if !p.Link(s.Sink) && t.Behaviour.HasSink(func(h props.Holding) bool { return h.Name == s.Sink && IsJudged(h) }) {
 			f.Whole.Writes = collection.Including(f.Whole.Writes, s.Sink)
@@ -120,7 +123,7 @@ func (f flowFacts) whyNotCleared(hop string, kinds ...props.Kind) string {
 	var wholeFailed, someProgramFailed bool
 	for property := range f.breakers {
 		kind := props.KindOf(property)
-		if slices.Contains(kinds, kind) && property == kind.Of(f.Behaviour.Topic) {
+		if slices.Contains(kinds, kind) && property == kind.Of(f.Behaviour.Subject()) {
 			wholeFailed = true
 		}
 		isOfProgram := strings.HasPrefix(property, kind.OfHop(""))

@@ -59,10 +59,10 @@ func uncommittedRecordsAllowed(v *model.View, topic string, mayWait int) int64 {
 
 // allCommitted is drained for a pipeline. Its function reports whether each group has committed to their end all topics that it
 // has in usual, the commits of a run without faults.
-func allCommitted(usual []model.GroupOffset, input string) func(*model.View) bool {
+func allCommitted(usual []model.GroupOffset, inputs []string) func(*model.View) bool {
 	return func(v *model.View) bool {
 		return !slices.ContainsFunc(usual, func(c model.GroupOffset) bool {
-			return c.Offset > 0 && !isCommitted(v, []string{c.Group}, c.Topic, c.Topic == input, 0)
+			return c.Offset > 0 && !isCommitted(v, []string{c.Group}, c.Topic, slices.Contains(inputs, c.Topic), 0)
 		})
 	}
 }

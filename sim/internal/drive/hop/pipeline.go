@@ -62,14 +62,16 @@ func findRestOfPipeline(runs *discoveryRuns, f Found) (Found, error) {
 	if err != nil {
 		return f, err
 	}
-	commitsAsInLastRun := func() func(*model.View) bool { return allCommitted(model.Audit(runs.last).Commits, f.Behaviour.Topic) }
+	commitsAsInLastRun := func() func(*model.View) bool {
+		return allCommitted(model.Audit(runs.last).Commits, f.Behaviour.Topics())
+	}
 	// A real run has had only a short rest. If that has cut a program off, play one more that first waits for all commits.
 	if runs.last.RealTime() && f.Hop.Rest == 0 && stillWorking(runs.last) {
 		if f, err = findRest(runs, f, commitsAsInLastRun()); err != nil {
 			return f, err
 		}
 	}
-	f.Behaviour.Reads = privateTopics(runs.last, f.Behaviour.Topic) // the other topics are links between the programs
+	f.Behaviour.Reads = privateTopics(runs.last, f.Behaviour.Topics()) // the other topics are links between the programs
 	f.World.Drained = commitsAsInLastRun()
 	return f, nil
 }
@@ -140,7 +142,7 @@ func stillWorking(h *model.History) bool {
 }
 
 // privateTopics returns the topics that only one program reads and writes, such as one for retries. Their records are no results.
-func privateTopics(h *model.History, inputTopic string) []string {
+func privateTopics(h *model.History, inputs []string) []string {
 	users := make(map[string][]string) // by topic
 	for _, x := range model.Requests(h, "Produce", "Fetch") {
 		for _, p := range x.Request.Parts {
@@ -148,7 +150,7 @@ func privateTopics(h *model.History, inputTopic string) []string {
 		}
 	}
 	audit := model.Audit(h)
-	return slices.DeleteFunc(otherCommittedTopics(h, []string{inputTopic}), func(topic string) bool {
+	return slices.DeleteFunc(otherCommittedTopics(h, inputs), func(topic string) bool {
 		written := slices.ContainsFunc(audit.Topic(topic), func(l model.Log) bool { return l.End > 0 })
 		mayGetOtherWriter := !written && !namesPrivateTopic.MatchString(topic) // another program may write it after a fault
 		return len(users[topic]) > 1 || mayGetOtherWriter

@@ -35,9 +35,9 @@ func (h Hop) withSource() (_ Hop, err error) {
 	return h, asInputError(err)
 }
 
-// sampleOptions says how the samples are read. A pipeline has one stream, and so do requests.
+// sampleOptions says how the samples are read. Requests are one stream.
 func (h Hop) sampleOptions() input.Options {
-	return input.Options{Topic: h.Topic, Own: h.makesRecords(), Records: h.Records, Joined: h.joins || h.Pipeline != nil || h.Request != ""}
+	return input.Options{Topic: h.Topic, Own: h.makesRecords(), Records: h.Records, Joined: h.joins || h.Request != ""}
 }
 
 // asInputError returns err as a mistake in Hop.Input, or nil.
