@@ -146,6 +146,9 @@ type Correction struct {
 	// Input is a topic that needs samples, and Without a risk to accept.
 	Input   string `json:"input,omitempty"`
 	Without string `json:"without,omitempty"`
+	// FirstRows is a file, and Objects a folder, with the data that the program looks up.
+	FirstRows string `json:"first_rows,omitempty"`
+	Objects   string `json:"objects,omitempty"`
 	// Rule is the name of a rule to add, and Query its SQL.
 	Rule  string `json:"rule,omitempty"`
 	Query string `json:"query,omitempty"`

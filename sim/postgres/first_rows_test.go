@@ -85,7 +85,7 @@ func TestBadFirstRows(t *testing.T) {
 		"select {id}::int":                                          "write {int}",
 		"select {id};\ncommit;":                                     "order.sql:2: the file runs in a transaction",
 		"copy customers from stdin;\n{id}\n\\.\n":                   "order.sql:1: COPY cannot run for each ID",
-		"insert into orders (id) values ({id}) -- of no customer\n": "looks up the ID of each record in table orders, finds nothing",
+		"insert into orders (id) values ({id}) -- of no customer\n": "looks up each record in table orders, finds nothing",
 	} {
 		h := paying(t, text, "update orders set paid = true where id = $1 and customer = $2", false)
 		if _, err := simtest.HopWorld(t, h); err == nil || !strings.Contains(err.Error(), want) {
@@ -107,5 +107,32 @@ func TestForeignKeyRefusesEachWrite(t *testing.T) {
 	})
 	if _, err := simtest.HopWorld(t, h); err == nil || !strings.Contains(err.Error(), `"orders_customer_fkey". Insert the rows that it refers to`) {
 		t.Error(err)
+	}
+}
+
+// TestEmptyTableIsAQuestion has programs that look a customer up, and write a row in any case.
+func TestEmptyTableIsAQuestion(t *testing.T) {
+	servertest.Need(t)
+	for firstRows, asks := range map[string]bool{"": true, "insert into customers values ('c-{n}') on conflict do nothing -- for {id}": false} {
+		h := paying(t, firstRows, "", false)
+		if firstRows == "" {
+			h.FirstRows = ""
+		}
+		h.Run = consumer(func(ctx context.Context, db *pgx.Conn, o order) error {
+			found, err := db.Exec(ctx, "select from customers where name = $1", o.Customer)
+			if err != nil {
+				return err
+			}
+			_, err = db.Exec(ctx, "insert into orders (id, paid) values ($1, $2) on conflict do nothing", o.ID, found.RowsAffected() > 0)
+			return err
+		})
+		w, err := simtest.HopWorld(t, h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		open := w.NewTally().Questions()
+		if asks != (len(open) == 1) || asks && open[0].No[0].Without != "empty:customers" {
+			t.Errorf("with the rows %q, the questions are %v", firstRows, open)
+		}
 	}
 }

@@ -1,90 +1,134 @@
 package baselineerrors
 
 import (
-	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/servers/rows"
 )
 
-// Empty is a table or a bucket in which the program looks for the data of its records, and never finds any. It writes none there
-// either, as it would if it looked for a duplicate.
-type Empty struct {
-	Name      string // such as "table orders" or "the bucket uploads"
-	IsBucket  bool
-	Missed    []string // the distinct IDs, or the keys without their bucket
-	Complaint string   // a line of the log, if the program reports errors for them
+// Store is a table or a bucket.
+type Store struct {
+	Name     string // such as "table orders", or "uploads" for a bucket
+	IsBucket bool
 }
 
-// EmptyStores returns those of a run, in the order of their first lookups.
-func EmptyStores(h *model.History) (all []*Empty) {
-	byName, inUse, firstFound := make(map[string]*Empty), make(map[string]bool), make(map[string]string)
-	missed := make(map[[2]string]bool) // by store
-	var errorLines []string
-	for e := range ofProgram(h) {
-		if line := logged(e); line != "" {
-			errorLines = append(errorLines, line)
+// String returns "table orders" or "the bucket uploads".
+func (s Store) String() string {
+	if s.IsBucket {
+		return "the bucket " + s.Name
+	}
+	return s.Name
+}
+
+// ShortName returns "orders" or "uploads".
+func (s Store) ShortName() string { return s.Name[strings.LastIndex(s.Name, " ")+1:] }
+
+// Lookups are what a program has asked one store in a run.
+type Lookups struct {
+	Store
+	// Missed has each lookup that found nothing: the ID of its record or "", or the key without its bucket.
+	Missed []string
+	// InUse says that the store has had data for the records, or that the program writes what it looks for, as with a check for duplicates.
+	InUse bool
+
+	hasID       bool            // a lookup that missed has the ID of a record
+	beforeInput bool            // one came before the first record, as from a timer
+	missed      map[string]bool // by key
+	firstFound  string          // a key
+}
+
+// EmptyStores returns those in which the program looks for the data of its records, and never finds any. Their lookups have the ID of a
+// record, or begin with the input and are as many as the records.
+func EmptyStores(h *model.History) []*Lookups {
+	all, records := lookupsIn(h)
+	return slices.DeleteFunc(all, func(l *Lookups) bool {
+		isForRecords := l.hasID || !l.beforeInput && records > 0 && len(l.Missed) >= records
+		return l.InUse || !isForRecords
+	})
+}
+
+// StoresInUse returns those that are not empty in a run.
+func StoresInUse(h *model.History) (stores []Store) {
+	all, _ := lookupsIn(h)
+	for _, l := range all {
+		if l.InUse {
+			stores = append(stores, l.Store)
 		}
-		store, keys, misses := accessOf(h, e)
-		for _, key := range keys {
-			switch known := missed[[2]string{store.Name, key}]; {
-			case !misses && (known || !store.IsBucket):
-				inUse[store.Name] = true
-			case !misses && e.Op == "get": // one object may hold the settings
-				firstFound[store.Name] = cmp.Or(firstFound[store.Name], key)
-				inUse[store.Name] = inUse[store.Name] || key != firstFound[store.Name]
-			case !misses: // a bucket may also hold the results, under other keys
-			case !known:
-				if byName[store.Name] == nil {
-					all, byName[store.Name] = append(all, &store), &store
-				}
-				missed[[2]string{store.Name, key}] = true
-				byName[store.Name].Missed = append(byName[store.Name].Missed, key)
+	}
+	return stores
+}
+
+// lookupsIn returns the stores of a run in the order of their first calls, and how many records the program has got.
+func lookupsIn(h *model.History) (all []*Lookups, records int) {
+	byStore, delivered := make(map[Store]*Lookups), make(map[string]bool)
+	for e := range ofProgram(h) {
+		if e.Delivers() || e.OfHTTPRequest() {
+			for _, id := range e.RecordIDs() {
+				delivered[id] = true
 			}
 		}
+		a, isAccess := accessOf(h, e)
+		if !isAccess {
+			continue
+		}
+		l := byStore[a.store]
+		if l == nil {
+			l = &Lookups{Store: a.store, missed: make(map[string]bool)}
+			all, byStore[a.store] = append(all, l), l
+		}
+		if !a.misses {
+			l.addHit(a)
+			continue
+		}
+		l.Missed = append(l.Missed, a.keys...)
+		l.beforeInput = l.beforeInput || len(delivered) == 0
+		l.hasID = l.hasID || a.hasID
+		l.missed[a.keys[0]] = true
 	}
-	all = slices.DeleteFunc(all, func(store *Empty) bool { return inUse[store.Name] })
-	for _, store := range all {
-		store.Complaint = complaintAbout(store.Missed, errorLines)
-	}
-	return all
+	return all, len(delivered)
 }
 
-// accessOf returns what the answer of a store is about, and whether none of that was there.
-func accessOf(h *model.History, e *model.Event) (store Empty, keys []string, misses bool) {
+// addHit takes a call that has found or written something. A bucket may also hold the results under other keys, and one object with settings.
+func (l *Lookups) addHit(a access) {
+	key := a.keys[0]
 	switch {
-	case e.Kind != model.Return || e.Of == 0 || e.Outcome != model.Done:
-		return store, nil, false
+	case !l.IsBucket || l.missed[key]:
+		l.InUse = true
+	case a.isGet && l.firstFound == "" && !a.hasID:
+		l.firstFound = key
+	case a.isGet && key != l.firstFound:
+		l.InUse = true
+	}
+}
+
+// access is the answer of a store.
+type access struct {
+	store Store
+	keys  []string // at least one: see [Lookups].Missed
+	// misses says that none of them was there.
+	misses, hasID, isGet bool
+}
+
+func accessOf(h *model.History, e *model.Event) (a access, isAccess bool) {
+	if e.Kind != model.Return || e.Of == 0 || e.Outcome != model.Done {
+		return a, false
+	}
+	call := &h.Events()[e.Of-1]
+	switch {
 	case model.DatabaseOf(e.Op) != "":
-		call := &h.Events()[e.Of-1]
-		return Empty{Name: call.Meaning().Sink}, call.RecordIDs(), strings.HasSuffix(e.Note, " 0") // such as "SELECT 0"
+		a.store, a.keys = Store{Name: call.Meaning().Sink}, call.RecordIDs()
+		a.misses = strings.HasSuffix(e.Note, " 0") // such as "SELECT 0"
+		if a.hasID = a.keys != nil; !a.hasID {
+			a.keys = []string{""}
+		}
 	case e.Meaning().Sink == model.ObjectStore:
 		bucket, key, _ := strings.Cut(e.Key, "/")
-		return Empty{Name: "the bucket " + bucket, IsBucket: true}, []string{key}, e.Op == "get" && e.Err != ""
+		a.store, a.keys = Store{Name: bucket, IsBucket: true}, []string{key}
+		a.isGet = e.Op == "get"
+		a.misses = a.isGet && e.Err != ""
+		a.hasID = a.isGet && len(rows.Reader{}.IDs("", []byte(key))) > 0
 	}
-	return store, nil, false
-}
-
-var (
-	notThere = regexp.MustCompile(`(?i)\b404\b|no ?such ?key|not ?found|not exist|no rows`)
-	// idPart fits an ID, or a piece of one, in a key or in a line.
-	idPart = regexp.MustCompile(`[0-9a-f]{8,}`)
-)
-
-// complaintAbout returns the first error in the log about missing data, if there are several. A history has only the beginning of a log.
-func complaintAbout(missed, errorLines []string) string {
-	const fewest = 3 // fewer may be about optional settings
-	ids := make(map[string]bool)
-	for _, id := range idPart.FindAllString(strings.Join(missed, " "), -1) {
-		ids[id] = true
-	}
-	about := slices.DeleteFunc(slices.Clone(errorLines), func(line string) bool {
-		return !notThere.MatchString(line) && !slices.ContainsFunc(idPart.FindAllString(line, -1), func(id string) bool { return ids[id] })
-	})
-	if min(len(about), len(missed)) < fewest {
-		return ""
-	}
-	return short(about[0])
+	return a, a.store.Name != ""
 }

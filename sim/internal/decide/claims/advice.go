@@ -84,6 +84,10 @@ func goStatements(all []props.Correction) string {
 			fields = append(fields, "Filters: true,")
 		case c.Input != "":
 			fields = append(fields, fmt.Sprintf("Input: []sim.Samples{{Topic: %q, File: %q}},", c.Input, c.Input+".jsonl"))
+		case c.FirstRows != "":
+			fields = append(fields, fmt.Sprintf("FirstRows: %q,", c.FirstRows))
+		case c.Objects != "":
+			fields = append(fields, fmt.Sprintf("Objects: %q,", c.Objects))
 		case c.Without != "":
 			fields = append(fields, fmt.Sprintf("Without: []string{%q},", c.Without))
 		case c.Rule != "":

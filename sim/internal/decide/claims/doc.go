@@ -17,7 +17,8 @@
 //	which questions leave a claim unknown     questions.go, and replicas.go for replicas without a group
 //	the text of a question, or of advice      advice.go
 //	a warning or a note beside the verdict    notes.go, and commits.go for wrong commits
-//	the line or the question of a topic       topics.go
+//	the line of a topic                       topics.go
+//	a topic without input, an empty store     missing_data.go
 //	a record that a server always refuses     poison.go
 //	what one program of a pipeline has done   pipeline.go, and flow.go for the table of all programs
 //

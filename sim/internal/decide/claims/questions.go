@@ -66,7 +66,8 @@ func QuestionsIn(h *model.History) []props.Question {
 // Questions returns the questions of all runs so far that are about a claim of the hop. Those about unprotected writes wait while another
 // one offers a rule, because that may protect them.
 func (t *Tally) Questions() []props.Question {
-	all := t.Seen.Topics.withoutAnswered(props.WithQuestions(t.Behaviour.KeepIfClaimed(t.Seen.Questions), t.Behaviour.FirstQuestions...))
+	all := props.WithQuestions(t.Behaviour.KeepIfClaimed(t.Seen.Questions), t.Behaviour.FirstQuestions...)
+	all = t.Seen.withoutFilled(all)
 	offersRule := func(q props.Question) bool { return len(q.Yes) > 0 && q.Yes[0].Rule != "" }
 	if !slices.ContainsFunc(all, offersRule) {
 		return all

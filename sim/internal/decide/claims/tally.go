@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/util/collection"
 )
 
 // Tally collects what the passing runs of a hop have shown: those that broke no claim. A campaign keeps one, and concludes from its answers.
@@ -40,6 +41,8 @@ type Observations struct {
 	Commits commitObservations
 	Poison  poisonObservations
 	Topics  topicObservations
+	// Filled has the risks that need no answer, because the program fills that topic or store itself after a fault.
+	Filled []string
 }
 
 // Add adds more to s. The first doubt stays.
@@ -50,7 +53,10 @@ func (s *Observations) Add(more Observations) {
 	s.Commits.add(more.Commits)
 	s.Poison.add(more.Poison)
 	s.Topics.add(more.Topics)
-	s.Questions = s.Topics.withoutAnswered(props.WithQuestions(s.Questions, more.Questions...))
+	for _, risk := range more.Filled {
+		s.Filled = collection.Including(s.Filled, risk)
+	}
+	s.Questions = s.withoutFilled(props.WithQuestions(s.Questions, more.Questions...))
 	s.Faulty = append(s.Faulty, otherSinks(more.Faulty, s.Faulty)...)
 	s.Doubt = cmp.Or(s.Doubt, more.Doubt)
 }
@@ -112,7 +118,8 @@ func (t *Tally) Add(h *model.History) {
 	t.Seen.Add(Observations{
 		Faulty:    otherSinks(review.Sinks, t.Behaviour.Holdings),
 		Questions: slices.Concat(review.Questions, t.Behaviour.Unwritten(h)),
-		Topics:    t.Behaviour.topicsIn(h, review.Records),
+		Topics:    t.Behaviour.topicsIn(review.Records),
+		Filled:    t.Behaviour.filledIn(h),
 	})
 	t.Seen.Hops.add(t.Behaviour.hopsIn(h))
 	t.Seen.Poison.add(t.Behaviour.poisonIn(h))

@@ -2,37 +2,14 @@ package claims
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/util/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/util/fit"
 )
 
-// A program may read several topics. Each one that is judged has its line in the verdict, and each one without input is a question.
-
-// TopicQuestion asks about a topic that the program reads, and that gets no input. risk is the name by which the user accepts that.
-func TopicQuestion(topic, risk string) props.Question {
-	return props.Question{
-		Asks: "Should the test cover topic " + model.Printable(topic) + "?",
-		Seen: "the program reads " + model.Printable(topic) + ", which gets no records",
-		Yes:  []props.Correction{{Input: topic}}, No: []props.Correction{{Without: risk}},
-		About: []props.Kind{props.KindLost, props.KindDuplicate},
-	}
-}
-
-// topicAskedBy returns the topic of a [TopicQuestion], or "" for any other question.
-func topicAskedBy(q props.Question) string {
-	if len(q.Yes) == 0 {
-		return ""
-	}
-	return q.Yes[0].Input
-}
-
-// ruleMayAnswer is false for a [TopicQuestion]: no rule covers a handler that never runs.
-func ruleMayAnswer(q props.Question) bool { return topicAskedBy(q) == "" }
+// A program may read several topics. Each one that is judged has its line in the verdict.
 
 // RecordCounts counts records over all runs. Records are those that need a result with their ID, and the others are among them.
 type RecordCounts struct {
@@ -46,16 +23,11 @@ type RecordCounts struct {
 // topicObservations are what the runs show of each topic.
 type topicObservations struct {
 	Counts map[string]RecordCounts // by topic, if there are several streams
-	// Own are topics without input that the program has filled itself after a fault, whatever their names.
-	Own []string
 }
 
 func (s *topicObservations) add(more topicObservations) {
 	for topic, counts := range more.Counts {
 		s.count(topic, counts)
-	}
-	for _, topic := range more.Own {
-		s.Own = collection.Including(s.Own, topic)
 	}
 }
 
@@ -67,32 +39,15 @@ func (s *topicObservations) count(topic string, more RecordCounts) {
 	s.Counts[topic] = RecordCounts{sum.Records + more.Records, sum.Lost + more.Lost, sum.Repeated + more.Repeated, sum.Unknown + more.Unknown}
 }
 
-// withoutAnswered returns questions without those about the program's own topics.
-func (s topicObservations) withoutAnswered(all []props.Question) []props.Question {
-	return slices.DeleteFunc(all, func(q props.Question) bool { return slices.Contains(s.Own, topicAskedBy(q)) })
-}
-
 // topicsIn reads a passing run, which has these records.
-func (b Behaviour) topicsIn(h *model.History, records []props.Fate) (seen topicObservations) {
+func (b Behaviour) topicsIn(records []props.Fate) (seen topicObservations) {
 	oneIf := map[bool]int{true: 1}
 	for _, f := range records {
 		if b.Streams != nil && !f.Filtered {
 			seen.count(f.Position.Topic, RecordCounts{1, oneIf[f.Lost], oneIf[f.Repeated], oneIf[f.Doubt != ""]})
 		}
 	}
-	for _, q := range b.FirstQuestions {
-		if topic := topicAskedBy(q); topic != "" && ProducesTo(h, topic) {
-			seen.Own = append(seen.Own, topic)
-		}
-	}
 	return seen
-}
-
-// ProducesTo reports whether a run has a write to a topic.
-func ProducesTo(h *model.History, topic string) bool {
-	return slices.ContainsFunc(h.Events(), func(e model.Event) bool {
-		return e.Op == "Produce" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Topic == topic })
-	})
 }
 
 // TopicAnswer is what a test has found out about one of several topics.

@@ -9,7 +9,7 @@ import (
 )
 
 func TestNoRuleAnswersForATopicWithoutInput(t *testing.T) {
-	topic := TopicQuestion("refunds", "topic:refunds")
+	topic := TopicQuestion("refunds")
 	b := Behaviour{StatesOnlyRules: true, FirstQuestions: []props.Question{{Asks: "Does the table matter?"}, topic}}
 	b.Protect(protect.Findings{RulesSuffice: true})
 	if len(b.FirstQuestions) != 1 || b.FirstQuestions[0].Asks != topic.Asks {

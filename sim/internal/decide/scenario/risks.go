@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/bound"
+	"github.com/hopcheck/hopcheck/sim/internal/decide/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/facts/situation"
@@ -16,9 +17,6 @@ import (
 
 // A risk is the name of some faults or of a shape of input, such as "crash" or "flood". A user who lists it in Without accepts
 // that risk, and the test leaves it out. A new risk goes into [Risks], and into hasRisk if it covers faults.
-
-// TopicRisk begins an accepted risk that names a topic: "topic:refunds". The program reads it, and the test sends it no records.
-const TopicRisk = "topic:"
 
 // Some of the [Risks].
 const (
@@ -55,7 +53,7 @@ const (
 //	hot-partition   all records of a flood go to one partition
 //	near-limit      a large record only just fits into its topic
 //
-// Without can also name the untested cells in a row of the fault table, or a topic: see [IsRisk].
+// Without can also name the untested cells in a row of the fault table, a topic or an empty store: see [IsRisk].
 func Risks() []string {
 	ofCluster := append(schedule.Shapes(), schedule.Leaderless, schedule.PartialTopic, schedule.Denied, schedule.Trickle)
 	return append(append(schedule.VerbNames(), ofCluster...), RejectionRisk, schedule.Bursts, schedule.Backlog, schedule.Flood,
@@ -64,10 +62,10 @@ func Risks() []string {
 		faultplan.MidnightRisk, schedule.PartialBatch, faultplan.RecoveryRisk, LateResponseRisk, schedule.NewGroup, schedule.Poison)
 }
 
-// IsRisk reports whether a name is one of [Risks], or begins with [cover.UntestedRisk] or [TopicRisk].
+// IsRisk reports whether a name is one of [Risks], or begins with [cover.UntestedRisk], [claims.TopicRisk] or [claims.EmptyRisk].
 func IsRisk(name string) bool {
 	begins := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
-	return slices.Contains(Risks(), name) || slices.ContainsFunc([]string{cover.UntestedRisk, cover.GapRisk, TopicRisk}, begins)
+	return slices.Contains(Risks(), name) || slices.ContainsFunc([]string{cover.UntestedRisk, cover.GapRisk, claims.TopicRisk, claims.EmptyRisk}, begins)
 }
 
 // CheckRisks returns an error if Without names an unknown risk, or leaves no fault.

@@ -119,10 +119,11 @@ func withProperties(f Found) Found {
 			b.Claims = append(b.Claims, string(claims.SameTotals))
 		}
 	}
-	for _, topic := range b.UnfedTopics {
-		if !f.Hop.Replays {
-			b.FirstQuestions = append(b.FirstQuestions, claims.TopicQuestion(topic, scenario.TopicRisk+topic))
+	if !f.Hop.Replays {
+		for _, topic := range b.UnfedTopics {
+			b.FirstQuestions = append(b.FirstQuestions, claims.TopicQuestion(topic))
 		}
+		b.FirstQuestions = append(b.FirstQuestions, f.Hop.questionsOfEmptyStores(*b)...)
 	}
 	w.Properties, w.Measured = b.Properties()
 	w.Hop.TimePerRecord = b.InputProfile.TimePerRecord

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/baselineerrors"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/verdict"
@@ -13,7 +14,7 @@ import (
 )
 
 // A record may refer to a row or to an object that someone else has stored. Without it, a test would cover only the program's handling
-// of missing data. This file refuses such a test, and says what to add.
+// of missing data. This file refuses such a test or asks about it, and says what to add.
 
 // explainMissingRows returns an error if a program has written nothing because a store lacks the data of its records. It then
 // commits them at once, so no wait for a flush would help. err is that of discovery, and baseline has its runs.
@@ -34,27 +35,26 @@ func (h Hop) explainMissingRows(baseline []*model.History, err error) error {
 	}
 	for _, store := range baselineerrors.EmptyStores(run) {
 		if len(store.Missed) >= len(ids) {
-			return withLastRun(message.Errorf("%w: the program looks up the ID of each record in %s, finds nothing, and commits the record "+
+			return withLastRun(message.Errorf("%w: the program looks up each record in %s, finds nothing, and commits the record "+
 				"without a write. %s. If it only checks for duplicates there and writes later, say by %s how long to wait",
-				verdict.ErrNotTested, model.Printable(store.Name), howToFill(store), message.RestField), run)
+				verdict.ErrNotTested, model.Printable(store.String()), howToFill(store), message.RestField), run)
 		}
 	}
 	return nil
 }
 
-// checkFindsItsData returns an error if the program finds nothing in a store, and reports that as errors. It may still write a status
-// for each record, which would pass for its result.
-func checkFindsItsData(b claims.Behaviour) error {
+// questionsOfEmptyStores asks about each store in which the program finds nothing. It may still write a status for each record, which
+// would pass for its result.
+func (h Hop) questionsOfEmptyStores(b claims.Behaviour) (all []props.Question) {
 	for _, store := range baselineerrors.EmptyStores(b.Baseline[0]) {
-		if store.Complaint != "" {
-			return message.Errorf("%w: without faults, the program finds nothing in %s for %d lookups, and reports errors. %s\n  %s",
-				verdict.ErrNotTested, model.Printable(store.Name), len(store.Missed), howToFill(store), store.Complaint)
+		if q := claims.EmptyStoreQuestion(store); !slices.Contains(h.Without, q.No[0].Without) {
+			all = append(all, q)
 		}
 	}
-	return nil
+	return all
 }
 
-func howToFill(store *baselineerrors.Empty) message.Words {
+func howToFill(store *baselineerrors.Lookups) message.Words {
 	if store.IsBucket {
 		return message.Wordsf("It asks for %q first. Put such a file into FOLDER/BUCKET, with the mark of its sample, such as {id}, for the "+
 			"ID in its name. Then name the folder in %s", model.Printable(store.Missed[0]), message.ObjectsField)

@@ -27,8 +27,7 @@ func findOutput(runs *discoveryRuns, f Found) (_ Found, err error) {
 	if b.StatesOnlyRules && cmp.Or(checkRequestsHaveRecords(*b), checkTestable(*b)) != nil {
 		b.Claims = nil // the default claims cannot be judged, so the rules must notice each loss
 	}
-	err = cmp.Or(checkSinksWork(*b), checkFindsItsData(*b), checkRequestsHaveRecords(*b), checkStatedKeys(*b), checkStatedLinks(*b),
-		checkTestable(*b))
+	err = cmp.Or(checkSinksWork(*b), checkRequestsHaveRecords(*b), checkStatedKeys(*b), checkStatedLinks(*b), checkTestable(*b))
 	b.Reference = b.Reference.General() // keep only what holds for any input, because each schedule has its own
 	if err != nil {
 		return f, err

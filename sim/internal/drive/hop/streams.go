@@ -9,7 +9,6 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/claims"
-	"github.com/hopcheck/hopcheck/sim/internal/decide/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/util/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/util/message"
@@ -82,7 +81,7 @@ func (h Hop) unfedTopics(run *model.History) []string {
 	reads, _ := topicsAndGroups(run)
 	return slices.DeleteFunc(reads, func(topic string) bool {
 		isFed := slices.ContainsFunc(audit.Topic(topic), hasRecords) || claims.ProducesTo(run, topic)
-		return isFed || OwnTopic(topic) || slices.Contains(h.Without, scenario.TopicRisk+topic)
+		return isFed || OwnTopic(topic) || slices.Contains(h.Without, claims.TopicRisk+topic)
 	})
 }
 

@@ -30,7 +30,8 @@ var defaultOutage time.Duration
 func campaignFlags(fl *pflag.FlagSet, o *runner.Options) {
 	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
 	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(scenario.Risks(), ", ")+
-		". gaps is input with offset gaps. untested:ROW accepts the untested cells in a row of the table, and topic:NAME a topic without input")
+		". gaps is input with offset gaps. untested:ROW accepts the untested cells in a row of the table, topic:NAME a topic without input, "+
+		"and empty:NAME a table or a bucket in which the program finds nothing")
 	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m, and 65m if the program still tries then), "+
 		"and the program (default: 10m). A lower value also shortens delays and pauses")
 	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")

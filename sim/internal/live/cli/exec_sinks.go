@@ -100,6 +100,10 @@ func flagsFor(all []props.Correction) string {
 			words = append(words, "--filters")
 		case c.Input != "":
 			words = append(words, "--input", c.Input+"="+c.Input+".jsonl")
+		case c.FirstRows != "":
+			words = append(words, "--first-rows", c.FirstRows)
+		case c.Objects != "":
+			words = append(words, "--objects", c.Objects)
 		case c.Without != "":
 			words = append(words, "--without", c.Without)
 		case c.Rule != "":

@@ -8,12 +8,15 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/decide/verdict"
 	"github.com/hopcheck/hopcheck/sim/internal/drive/campaign"
 	"github.com/hopcheck/hopcheck/sim/internal/testkit/simtest"
 )
@@ -70,18 +73,58 @@ func TestEachRecordGetsItsUpload(t *testing.T) {
 
 func TestUploadsAreMissing(t *testing.T) {
 	for want, h := range map[string]sim.Hop{
-		"finds nothing in the bucket staged for 8 lookups, and reports": hopOfUploads("", movesUpload(complains, false), sends("status"), commits),
-		"in the bucket staged, finds nothing, and commits":              hopOfUploads("", movesUpload(func(string) {}, false), commits),
+		"in the bucket staged, finds nothing, and commits": hopOfUploads("", movesUpload(func(string) {}, false), commits),
 		"more than 64 KiB": hopOfUploads(folderOfUploads(t, strings.Repeat("a", 70_000)), movesUpload(complains, false), commits),
 	} {
 		if _, err := simtest.HopWorld(t, h); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
-	// Without an error, the object may be a mark that only few records have.
-	if _, err := simtest.HopWorld(t, hopOfUploads("", movesUpload(func(string) {}, false), sends("status"), commits)); err != nil {
-		t.Error(err)
+}
+
+// TestEmptyBucketIsAQuestion has programs that log nothing, and write a status for each record.
+func TestEmptyBucketIsAQuestion(t *testing.T) {
+	gets := func(key func(*kgo.Record) string) work {
+		return func(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
+			if _, _, err := sim.EnvOf(ctx).Objects.Get(ctx, key(r)); !errors.Is(err, fs.ErrNotExist) {
+				return err
+			}
+			return nil
+		}
 	}
+	silent := movesUpload(func(string) {}, false)
+	for name, c := range map[string]struct {
+		looks   work
+		records int
+		without []string
+		asks    bool
+	}{
+		"for each ID":                {silent, 8, nil, true},
+		"for two records":            {silent, 2, nil, true},
+		"for one name each time":     {gets(func(*kgo.Record) string { return "staged/customer-7.json" }), 8, nil, true},
+		"with the risk accepted":     {silent, 8, []string{"empty:staged"}, false},
+		"for a mark that it creates": {marksOnce, 8, nil, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := hopOfUploads("", c.looks, sends("status"), commits)
+			h.Records, h.Without = c.records, c.without
+			end := campaignOf(t, h, campaign.Campaign{Seed: 1, Schedules: 10}).Conclusion
+			asks := slices.ContainsFunc(end.Questions, func(q props.Question) bool { return strings.Contains(q.Asks, "in the bucket staged") })
+			if asks != c.asks || (end.Status == verdict.Held) == c.asks {
+				t.Errorf("the verdict is %s, with the questions %v", end.Status, end.Questions)
+			}
+		})
+	}
+}
+
+// marksOnce stores a mark for a record, unless that is there.
+func marksOnce(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
+	store, key := sim.EnvOf(ctx).Objects, "staged/"+sameFor(r)
+	_, _, err := store.Get(ctx, key)
+	if errors.Is(err, fs.ErrNotExist) {
+		_, err = store.Put(ctx, key, r.Value)
+	}
+	return err
 }
 
 // TestCauseIsNotInIgnoredSink has a program that checks each status that it sends, except the one about a failed upload.
