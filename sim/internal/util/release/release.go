@@ -9,7 +9,7 @@ import (
 )
 
 // number is also read by .ci/dist. docs/changelog.md lists all releases.
-const number = "0.8.0"
+const number = "0.9.0"
 
 const module = "github.com/hopcheck/hopcheck"
 
