@@ -15,7 +15,8 @@ import (
 	"github.com/parquet-go/parquet-go"
 )
 
-// What Spark itself has written: see docs/decisions/0010-spark-formats.md.
+// What Spark itself has written: see docs/decisions/example.md. Spark 3.5.7, 4.0.1 and 4.3.0 write the same forms, except for the keys
+// in conf of offsets/N. For windows before 1900, 3.5.7 needs spark.sql.parquet.datetimeRebaseModeInRead=CORRECTED.
 const (
 	sparkTile  = "testdata/spark/tile"  // 12 batches of a file sink
 	sparkKafka = "testdata/spark/kafka" // the checkpoint of a Kafka source, 3 batches

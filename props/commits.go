@@ -149,7 +149,7 @@ func CommitMonotonic(group string) Property {
 
 // keptPartitions explains a commit that moved backwards, if the history shows this cause: the group removed the
 // member, which joined again and kept its partitions. This happens with franz-go's cooperative balancer
-// (docs/decisions/0005-eager-classic-landing.md).
+// (docs/findings/franz-go/README.md).
 func keptPartitions(h *model.History, commit *model.Event) string {
 	removed, kept := false, false
 	for _, e := range h.Events()[:commit.Seq] {

@@ -3,7 +3,7 @@
 //	pack OS/ARCH VERSION FROM INTO
 //
 // The folder FROM has the program and its licences. Both packages install the program itself, with no launcher: see
-// docs/decisions/0038-packages.md.
+// docs/decisions/installation.md.
 package main
 
 import (

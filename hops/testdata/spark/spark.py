@@ -4,7 +4,7 @@
     spark.py read TILE       prints what Spark reads of a tile, one JSON object per line
 
 Needs a Python with the package pyspark, and Java 17. The files beside this one are
-what `record` wrote, with the folder replaced; docs/decisions/0010-spark-formats.md
+what `record` wrote, with the folder replaced; docs/decisions/example.md
 says by which version.
 """
 

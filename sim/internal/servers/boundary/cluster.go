@@ -14,7 +14,7 @@ import (
 
 // A process sees brokers only through its boundary. So the boundary can show one real broker as several, each with its own address,
 // partitions and groups, and can let some of them fail. The real broker keeps all data, and notices nothing.
-// docs/decisions/0052-three-brokers.md has the reasons.
+// docs/decisions/broker.md has the reasons.
 
 // Cluster is what a process finds of Kafka at one moment. The zero value is the real cluster, as it is.
 type Cluster struct {

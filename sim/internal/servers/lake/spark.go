@@ -47,7 +47,7 @@ func partitioned(key string) string {
 // isCompact reports whether a log entry has the files of all batches up to its own.
 func isCompact(key string) bool { return strings.HasSuffix(key, ".compact") }
 
-// spark reads the log of a file sink. See decision 0010.
+// spark reads the log of a file sink. Spark does not document its format: hops/testdata/spark has examples.
 type spark struct {
 	*Snapshot
 	entries map[int64]string  // keys by batch

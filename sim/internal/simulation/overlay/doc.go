@@ -7,6 +7,12 @@
 // them. Such binaries have predictable random numbers, for keys too: they are for simulation
 // alone and must not go into production.
 //
+// If a change does not fit the installed Go, the go command downloads the version that is known to fit. The new binary replaces the
+// old one in the same process, so the flags of go test keep their meaning. Those that a binary does not know, such as -toolexec,
+// need `simrun test`.
+//
+// The user's code gets our own probes, because Go's counters of coverage cannot tell a working process from a dead one.
+//
 // # Reading order
 //
 // changes.go, restart.go: every change, with its reason. _std: what is added to the standard library. prepare.go: the files

@@ -382,7 +382,7 @@ func TestHops(t *testing.T) {
 				t.Fatal(err)
 			}
 			if monotonic := props.CommitMonotonic("billing"); p.breaks == monotonic.Name {
-				w.Properties = append(w.Properties, monotonic) // franz-go's default balancer breaks it, seldom: decision 0005
+				w.Properties = append(w.Properties, monotonic) // franz-go's default balancer breaks it, seldom: docs/findings/franz-go
 			}
 			if p.name == "partitions-at-end" {
 				w.Verbs = []string{"change"} // other faults have it lose records that no group has committed yet

@@ -7,6 +7,9 @@
 //	the tracer             is the clock: see package tracer
 //	the command            and its descendants are on the clock. There, package time has the time that jumps
 //
+// If the command has to leave the clock, the caller starts the work from its beginning. A seccomp filter cannot be removed, and a
+// clock cannot go back.
+//
 // A process can have only one time. So for a further clock, the command starts a [Copy] of itself.
 //
 // # Reading order

@@ -8,4 +8,7 @@
 // Kafka requests and responses are changed on the way. They get the addresses of this process instead of the
 // brokers', and names of topics, groups and transactional IDs get the run's prefix. So an unchanged program can
 // use a cluster that others use, too.
+//
+// A test fails for each field of the protocol that is not yet classified as a name or as something else. So an update of kmsg cannot
+// let a name through without its prefix.
 package program

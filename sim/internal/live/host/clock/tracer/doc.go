@@ -8,6 +8,9 @@
 //   - It also stops each call that reads the times of a file. The tracer adds what the number was at those times.
 //   - If no thread runs, the number grows to the next timeout, or up to 80 ms beyond it, so that one jump serves many timers.
 //
+// A time namespace would not do, because its offset cannot change. The times of files are converted for every program: each runtime
+// calls stat, so that call does not show which program depends on the age of a file.
+//
 // # Reading order
 //
 //   - launch.go: the tracer's process. ask.go: what the command can ask of it. loop.go: the stops of threads.
