@@ -4,6 +4,10 @@
 // Read copies.go first. handover.go is about a record that is delivered twice, and events.go finds the events.
 //
 // Change it if a duplicate is found rightly, but gets a wrong reason.
+//
+// So these copies are excused: those after a missing commit in a run with an outage, a delay, an error or a pause; of a record behind
+// an unfinished one of its partition; of the last record of a program that commits each record and has no handler for SIGTERM; and of a
+// write that is repeated because another write of the record has failed.
 package copies
 
 import (

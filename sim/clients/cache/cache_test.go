@@ -87,7 +87,7 @@ func TestPrograms(t *testing.T) {
 	}
 }
 
-// TestScript has the Hop of docs/guides/other-databases.md.
+// TestScript has the Hop of docs/guides/databases.md.
 func TestScript(t *testing.T) {
 	bill := handler(script).run
 	sim.CheckHop(t, sim.Hop{Run: bill, Record: record, Services: []sim.Service{redis.New()}})

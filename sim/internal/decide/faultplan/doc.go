@@ -9,6 +9,22 @@
 // replace those before a write, and those in retries, shutdowns and rebalances. A program keeps all kills if its requests do not show
 // all that it stores: with --state, --sink, logical replication, or a commit before any write.
 //
+// # How far a plan goes
+//
+//   - If one record causes several requests of one kind, each of them is refused, and the first three get all other faults too.
+//   - Real processes are slow. So they get fewer faults at retries, at dead letters, and at requests that only a flood causes.
+//   - The first kills go where a record is committed but not yet stored. Then come the other crash states, the pairs of neighbouring
+//     records, and the states that only a fault causes: up to 48 of each group.
+//   - Recovery has a run for each pair of request kinds: a kill at the first, and one at the second after the restart or the takeover.
+//     Real processes get at most 48 such runs, or 4 if the program reads nothing back.
+//   - A server is down at each restart. It is down at the very first start only in a simulation, or if the program sets something up
+//     there, and never for a program that may skip the records from before that start.
+//   - Most runs have one broker, because a poll then mixes partitions, which shows more wrong commits. Input goes on while a broker or
+//     a partition fails, unless the results may depend on the time.
+//   - The number of partitions does not vary if the user has stated it, or if the program creates topics or chooses partitions itself.
+//   - No request gets an error that a correct program may read as "already stored". So an INSERT gets a constraint violation only if it
+//     has ON CONFLICT or ON DUPLICATE KEY, or if its table has a CHECK or a foreign key.
+//
 // # Reading order
 //
 // recipes.go: the columns, and their faults with times and likelihood; a new one is a row there. plan.go: which run,

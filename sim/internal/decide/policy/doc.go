@@ -4,6 +4,13 @@
 // The baseline is the runs without faults for one input. Their reference is what they agree on, and it judges the runs with faults.
 // The package has no clock and no I/O, so its tests need no process.
 //
+// A program gets more time before it counts as stuck in three cases. If it retries slowly, it gets ten times its last pause. If it has
+// polled many records, it gets twice the time that they take without faults. A record may wait in a retry topic for 65 minutes, unless
+// the clock is real.
+//
+// A program that uses a new consumer group at each start is judged at rest. By default it gets one replica, because each would read all
+// records.
+//
 // # Reading order
 //
 //   - run.go: a [RunSpec] describes a run, a [Backend] plays it, and [Capabilities] say how the modes differ.

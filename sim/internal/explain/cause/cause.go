@@ -6,6 +6,10 @@
 // Read fact.go and rules.go first. cause.go has the usual cures, cures.go those for special cases, at_risk.go their first
 // sentences, and clients.go and frameworks.go the settings. The other files have the facts, by subject. The manual's section for a
 // cause is in sim/internal/testkit/reference/causes.txt.
+//
+// A client is recognized by its software name, assignor, log and default client ID. So with a client ID of the user, kafka-go,
+// aiokafka, watermill, KafkaJS without a group, and an old sarama or kafka-python get only the general cure. So do Kafka Streams, a
+// kafka-go Writer alone, and two different clients in one process.
 package cause
 
 import (

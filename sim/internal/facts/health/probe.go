@@ -3,6 +3,9 @@
 //
 // probe.go reads and sends one probe, and times.go has its times. watch.go decides when a process is restarted, and checks.go for how
 // long a run waits for that.
+//
+// A test shares its cores, so a start may be slower than in production. Therefore no failed probe counts until one has passed, the
+// program has joined its consumer group, or twice the --start-timeout is over.
 package health
 
 import (

@@ -8,4 +8,18 @@
 // manifests.go takes variables and replicas, and health.go with healthlocal.go the health checks.
 // proposal.go makes the file from input.go, command.go, databases.go and hosts.go. secrets.go and address.go decide which values it
 // may have, and realhosts.go with hostnames.go replaces real servers in them. limits.go refuses files that grow while they are read.
+//
+// # What the proposal has
+//
+//   - Tools, examples and jobs are only comments. Of more than five programs that no compose file starts, only one is enabled.
+//   - File watchers such as nodemon are removed from a command, because they hide crashes. Fixed ports become ${PORT:-0}, because all
+//     programs run on one machine.
+//   - A health check from a compose file or a Dockerfile is a guess, because plain Docker does not restart an unhealthy container.
+//   - A value of a manifest replaces that of other files, except for addresses and secrets. Manifests whose paths name production win.
+//   - From manifests, .env and env_file, it has only switches, numbers below 100, addresses without their secret parts, and values
+//     whose names say that they are ports, times, sizes, hosts, modes or names.
+//   - A host is real unless it is this machine, a program of the repository, or a service of its compose files.
+//
+// A file that is invalid or larger than 1 MiB is skipped, and named. A YAML file may have 50,000 values and 16 MiB with its aliases
+// expanded. One line may refer to variables 200 times, and grow by 1 MiB that way. A compose file may need 128 MiB of memory.
 package projectscan

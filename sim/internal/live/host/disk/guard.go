@@ -139,6 +139,6 @@ func (g *Guard) refusal(path string) []string {
 	}
 	return []string{
 		fmt.Sprintf("%s was stopped before it changed %s, which was there before the test", g.Who, path),
-		own, "  if the test may change that file, add --allow " + path, "  see: " + manual.Command("docs/explanations/files.md"),
+		own, "  if the test may change that file, add --allow " + path, "  see: " + manual.Command("docs/explanations/reach.md#your-files"),
 	}
 }

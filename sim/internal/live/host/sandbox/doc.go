@@ -14,6 +14,9 @@
 // This guards against mistakes. A hostile program can get around it: for example, one of its threads can change the
 // address after it was read.
 //
+// The filter does not check 32-bit programs, or Unix sockets for packets. A server at a Unix socket sees the process ID of Hopcheck,
+// and not that of the program. In a [Network], DNS lookups of SRV and TXT records still reach the machine's resolver.
+//
 // # Reading order
 //
 // level.go, process.go, network.go and layers.go have the API. filter_linux.go installs the filter, connects_linux.go answers its

@@ -1,5 +1,8 @@
 // Package pythonlines finds out which branches of a program in Python have run. It needs Python 3.12, and leaves other programs alone.
 //
+// It watches the files below the working directories, also in child processes, but no installed packages. The user's own sitecustomize
+// and coverage.py still work. A branch on the line of its condition, as in "if late: continue", counts as run when that line has run.
+//
 // # Reading order
 //
 // probe.go makes Python load sitecustomize.py, which starts hopcheck_probe.py. That appends each line to a file when it first runs, and

@@ -11,6 +11,10 @@
 // A time namespace would not do, because its offset cannot change. The times of files are converted for every program: each runtime
 // calls stat, so that call does not show which program depends on the age of a file.
 //
+// A series of sleeps takes at most 1% plus 100 ms longer than on a real clock. Long idle times are an exception: they pass in steps of
+// 2 s, or of up to 6 s for a program that flushes by the clock. The processor's cycle counter stays in real time. Each test begins at
+// the real date, so a timestamp that an earlier test has stored may lie in the future.
+//
 // # Reading order
 //
 //   - launch.go: the tracer's process. ask.go: what the command can ask of it. loop.go: the stops of threads.
