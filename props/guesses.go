@@ -21,7 +21,7 @@ type Guess struct {
 func Guesses() []Guess { return slices.Clone(guesses) }
 
 var guesses = []Guess{
-	// Roles: baseline/sinks.go
+	// Roles: baseline/sinks.go. The first one that fits a sink decides.
 	{If: "a sink's name has the word dlq, dlt or dead", Then: "it has dead letters", Override: "`Role`"},
 	{If: "a topic is `GROUP-*-changelog`, `changelog__GROUP--*`, or read by the coordinator of Iceberg's sink", Then: "it is ignored", Override: "`Role`"},
 	{
@@ -46,17 +46,20 @@ var guesses = []Guess{
 	// Rows: baseline/bounds.go, baseline/count.go and excuse/rules.go
 	{If: "a record has no effect in any run without faults", Then: "it may be skipped on purpose", Override: "`Filters`, `Role`", Asks: true},
 	{If: "runs without faults agree on the rows of a record", Then: "fewer rows are a loss, and more a duplicate", Override: "`Rows`"},
-	{If: "they disagree, as for a summary of each batch", Then: "only rows of a form that every record has are required", Override: "`Rows`", Asks: true},
-	{If: "a field differs between them", Then: "it is only compared for being empty", Override: "`Varying`, a rule"},
 	{
-		If:   "they give the same values to other records, such as reserved and sold out",
+		If:   "runs without faults give a record different rows, as with a summary of each batch",
+		Then: "only the kinds of row that every record has are required", Override: "`Rows`", Asks: true,
+	},
+	{If: "a field differs between runs without faults", Then: "the test compares only whether it is empty", Override: "`Varying`, a rule"},
+	{
+		If:   "runs without faults differ in which record gets which value, such as reserved and sold out",
 		Then: "a record that writes its row again may have decided twice", Override: "`Varying`, a rule", Asks: true,
 	}, {
-		If:   "they overwrite or remove rows, for a later record with the same key or the same value in a field",
-		Then: "the sink keeps the latest, and that is no loss", Override: "`Latest`, a rule",
+		If:   "runs without faults overwrite or remove a row when a later record has the same key, or the same value in a field",
+		Then: "the sink keeps only the latest row, and that is not a loss", Override: "`Latest`, a rule",
 	}, {
 		If:   "other records overwrite each other in objects or in a fake",
-		Then: "that may be a loss. It is one if the places are named by offset", Override: "`Latest`, `Role`", Asks: true,
+		Then: "that may be a loss. It is always a loss if the names contain offsets", Override: "`Latest`, `Role`", Asks: true,
 	}, {
 		If:   "a run deletes rows from a database that runs without faults keep",
 		Then: "they may have expired. A TTL index says so, if their records have other results", Override: "`Expires`, `Role`", Asks: true,
@@ -66,7 +69,7 @@ var guesses = []Guess{
 		Override: "`Latest`, `Varying`, a rule", Asks: true,
 	}, {
 		If:   "each record goes to exactly one of several sinks, or of the branches of a pipeline",
-		Then: "two of them are a duplicate, and another one may be right", Override: "`Role`, a rule", Asks: true,
+		Then: "a record in two of them is a duplicate. After a fault, it may go to a different one", Override: "`Role`, a rule", Asks: true,
 	}, {
 		If:   "two programs read a topic in one group, and write the same sinks",
 		Then: "they may share the work. With different sinks, a record that one never gets is lost", Override: "`Rows`, a rule", Asks: true,
@@ -88,8 +91,8 @@ var guesses = []Guess{
 	{If: "a value is the same with half of the input", Then: "it may be a login or a setting", Override: "`Varying`, a rule", Asks: true},
 	{If: "an amount that the program reads back differs only with two replicas", Then: "one replica is right", Override: "`Varying`"},
 	{
-		If:   "beside results with IDs, requests that are never read back or a topic with few records have no IDs",
-		Then: "they may be lookups, metrics or notices", Override: "`Role`", Asks: true,
+		If:   "the results have IDs, but a small topic has none, or some requests have none and are never read back",
+		Then: "these writes may be lookups, metrics or notices", Override: "`Role`", Asks: true,
 	},
 }
 

@@ -20,10 +20,31 @@
 // these events in one life of the process. Life 1 is the time before its first restart. CODE is one of
 // [KafkaErrors] or [StoreErrors].
 //
-// After the last N, among "ROW" lets it count only some requests: see [Point].
-//
 // A fault names an event and not a time. So the same file still works after small changes of the program, and on
 // real servers.
+//
+// # Which request a fault strikes
+//
+// After the last N, among "ROW" lets it count only some requests: see [Point]. An ending limits the fault to one situation, as in
+// among "Produce invoices (retry)". The endings are (retry), (after an error), (shutdown), (rebalance), (start), (restart),
+// (takeover), (first for its record), (second for its record) and (later for its record). Four more say what the process has
+// already sent for the record of the request:
+//
+//   - (after its commit): an OffsetCommit past this record
+//   - (after a later record): the same kind of request for a later record of the partition
+//   - (before other writes): no write for this record
+//   - (after another write): some write for this record
+//
+// # Outages and deploys
+//
+// The fault down makes the target of a request fail for some time. For a call, that is its server, and for a Produce its topics.
+// For a commit, all commits fail, but heartbeats still work. With the ending (start), all brokers can be down. The last word of the
+// line is the mode: see [Unavailable], [ClosedPort], [Poison] and [Leaderless]. The mode unauthorized refuses each login at Kafka.
+// The modes leaderless, partial-topic, denied and unauthorized can also strike at a reply of Fetch, for the topics that it delivers.
+//
+// The fault deploy starts a new process while the old one still runs. Both have the same replica number, so the new one can fence
+// the transactions of the old one. If the new process exits, the old one gets SIGTERM at once. With a group.instance.id or a
+// folder of state, the old process ends before the new one starts.
 //
 // # Use it
 //

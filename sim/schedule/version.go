@@ -5,7 +5,7 @@ import "fmt"
 // Version is the newest format of schedule files that [Parse] understands. [Schedule.Save] writes it as the first line,
 // "version N". A file without that line has version 1.
 //
-// docs/reference/faults.md has the version of each fault. Other words need these:
+// verbs.go has the version of each fault, in the field since. Other words need these:
 //
 //   - 2: input
 //   - 4: among, input mixed

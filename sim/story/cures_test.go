@@ -181,21 +181,14 @@ func TestEachCauseHasATestAndASection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cures, err := os.ReadFile("../../docs/reference/clients.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	inCases := casesOfLiveExec(t)
 	for _, c := range cause.All {
 		if !strings.Contains(inCases, "\ncause: "+c.Name+"\n") && !slices.ContainsFunc(mistakes, func(m mistake) bool { return m.cause == c.Name }) {
 			t.Errorf("no program has the mistake %q", c.Name)
 		}
 		_, section, _ := strings.Cut(string(page), "\n## "+strings.ToUpper(c.Name[:1])+c.Name[1:]+"\n")
-		if section, _, _ = strings.Cut(section, "\n## "); strings.TrimSpace(section) == "" {
-			t.Errorf("docs/reference/causes.md needs a section %q", c.Name)
-		}
-		if !strings.Contains(string(cures), "| "+c.Name+" | "+c.Cure+" |") {
-			t.Errorf("docs/reference/clients.md needs a row %q with this cure: %s", c.Name, c.Cure)
+		if section, _, _ = strings.Cut(section, "\n## "); !strings.Contains(section, c.Cure) {
+			t.Errorf("docs/reference/causes.md needs a section %q with this cure: %s", c.Name, c.Cure)
 		}
 	}
 }

@@ -58,6 +58,23 @@ func ForClient(h *model.History, proc, cause string) (client, setting string) {
 	return "", ""
 }
 
+// Settings returns the settings that the tables have for a client or a framework and a cause. A last sentence about automatic
+// commits is left out, because not every program gets it. Tests compare the printed cure with them.
+func Settings(client, cause string) (all []string) {
+	for _, c := range clientCures {
+		if c.client == client && c.cause == cause {
+			forAll, _, _ := strings.Cut(c.setting, " "+ifAutomatic)
+			all = append(all, forAll)
+		}
+	}
+	for _, c := range frameworkCures {
+		if c.framework == client && c.cause == cause {
+			all = append(all, c.setting)
+		}
+	}
+	return all
+}
+
 // ifAutomatic begins the last part of a row, which is only for a program whose client may make the commit.
 const ifAutomatic = "If automatic commits are on, "
 

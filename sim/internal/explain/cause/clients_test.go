@@ -1,8 +1,6 @@
 package cause
 
 import (
-	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -48,25 +46,5 @@ func wantSchedules(t *testing.T, program, cause string, least int) {
 	simulated, _ := filepath.Glob(repository + "sim/clients/cures/testdata/" + pattern) // the pattern is valid
 	if live, _ := filepath.Glob(livePrograms + pattern); len(simulated)+len(live) < least {
 		t.Errorf("a cure has no test: want %d of %s", least, pattern)
-	}
-}
-
-func TestClientCuresInManual(t *testing.T) {
-	page, err := os.ReadFile(repository + "docs/reference/clients.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := "| Client | Cause | Cure |\n|---|---|---|\n"
-	for _, c := range All {
-		want += fmt.Sprintf("| any | %s | %s |\n", c.Name, c.Cure)
-	}
-	for _, c := range clientCures {
-		want += fmt.Sprintf("| %s | %s | %s |\n", c.client, c.cause, c.setting)
-	}
-	for _, c := range frameworkCures {
-		want += fmt.Sprintf("| %s | %s | %s |\n", c.framework, c.cause, c.setting)
-	}
-	if !strings.HasSuffix(string(page), want) {
-		t.Errorf("docs/reference/clients.md must end with this table:\n%s", want)
 	}
 }

@@ -27,6 +27,9 @@ func TestReference(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+		if strings.Contains(want+"\n", "---|\n\n") {
+			t.Errorf("%s has a table without rows: the generator does not find them in the code", path)
+		}
 		if got, _ := os.ReadFile(path); string(got) != want {
 			t.Errorf("%s is stale. To generate it again, run: %s", path, Update)
 		}

@@ -13,10 +13,11 @@ import (
 
 // slowSinks shows what follows from a period and a batch, with examples that the policy computes.
 func slowSinks(p *page) {
-	p.text("## A program that collects records\n[Runs without faults](../decisions/0048-slow-sinks.md) measure a period of up to %s, and a "+
-		"batch of up to %d records. These are examples for a simulation with two partitions.", inMinutes(probe.LongestPeriod), probe.LargestBatch)
-	periods := [][]string{{"Period", "Input comes for", "Faults strike for", "An outage lasts", "Stuck after"}}
-	for _, period := range []time.Duration{time.Minute, 5 * time.Minute, time.Hour} {
+	p.text("## A program that collects records\nThe test measures how often a program flushes, up to %s, and the size of its batch, up to %d "+
+		"records. It then adapts its times and its input, as in these examples for a simulation with two partitions.",
+		inMinutes(probe.LongestPeriod), probe.LargestBatch)
+	periods := [][]string{{"A flush every", "Input comes for", "Faults strike for", "An outage lasts", "Stuck after"}}
+	for _, period := range []time.Duration{5 * time.Minute, time.Hour} {
 		t := policy.Timing{Period: period}
 		periods = append(periods, []string{
 			inMinutes(period), inMinutes(t.InputSpan(0)), inMinutes(t.FaultWindow(0)) + " longer", "at least " + inMinutes(t.Outage(0)),

@@ -104,7 +104,7 @@ var units = map[string]time.Duration{
 }
 
 // imported has the folders of the packages whose constants other packages use.
-var imported = map[string]string{"engine": engineDir, "model": "model", "schedule": "sim/schedule"}
+var imported = map[string]string{"engine": engineDir, "schedule": "sim/schedule"}
 
 // value returns the value of a constant expression. That of nil is unknown.
 func (p *goPackage) value(e ast.Expr) constant.Value {
@@ -161,19 +161,6 @@ func (p *goPackage) duration(e ast.Expr) string {
 	default:
 		return fmt.Sprintf("%g s", d.Seconds())
 	}
-}
-
-// commentAbove returns the comment that ends in the line before a node.
-func (p *goPackage) commentAbove(n ast.Node) string {
-	at := p.set.Position(n.Pos())
-	for _, file := range p.files {
-		for _, c := range file.Comments {
-			if end := p.set.Position(c.End()); end.Filename == at.Filename && end.Line == at.Line-1 {
-				return c.Text()
-			}
-		}
-	}
-	return ""
 }
 
 // elements returns those of a composite literal.

@@ -1,5 +1,7 @@
 // Package mongodb gives each run of `live exec --mongodb` its own private MongoDB. Import it to add that flag.
 //
+// Drivers store legacy UUIDs in different byte orders. The test infers the order from the values or from the driver.
+//
 // # Reading order
 //
 // kind.go registers it, and shared.go passes it to a worker.

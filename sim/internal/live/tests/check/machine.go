@@ -23,7 +23,6 @@ import (
 type machine struct {
 	repository string
 	env        []string
-	cures      string // the page with the cure for each client
 	live       string // empty to build it
 	binaries   string // a temporary folder for what the tests of all modes build
 
@@ -48,11 +47,9 @@ func newMachine(repository, live string) (m *machine, err error) {
 			return nil, err
 		}
 	}
-	cures, err := os.ReadFile(filepath.Join(repository, "docs/reference/clients.md"))
-	if err != nil {
+	if _, err := os.Stat(filepath.Join(repository, ".ci/steps")); err != nil {
 		return nil, fmt.Errorf("start this command by .ci/check: %w", err)
 	}
-	m.cures = string(cures)
 	m.env = slices.DeleteFunc(os.Environ(), func(v string) bool {
 		return ofDeveloper.MatchString(v) && !ofServer.MatchString(v)
 	})

@@ -111,7 +111,7 @@ func (r *runner) playAt(ctx context.Context, p corpus.Play, s site) error {
 		return err
 	}
 	outcome, err := modes[p.Mode].read(p, s, end)
-	if err = cmp.Or(err, p.Compare(outcome, r.machine.cures)); err != nil {
+	if err = cmp.Or(err, p.Compare(outcome)); err != nil {
 		return fmt.Errorf("%w\n  command: %q\n%s", err, args, indented(cmp.Or(outcome.Output, end.all())))
 	}
 	r.printf("  %s: %s\n", p.Role, summary(outcome))

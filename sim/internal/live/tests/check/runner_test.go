@@ -49,7 +49,6 @@ func newRepository(t *testing.T, cases map[string]string) *repository {
 	r := &repository{T: t, dir: t.TempDir(), now: time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)}
 	r.write(".ci/steps", string(steps))
 	r.write(".ci/more", `[[ $1 != --names ]] || echo good bad; [[ $1 != bad ]]`)
-	r.write("docs/reference/clients.md", "")
 	r.write("live", fakeLive)
 	for name, text := range cases {
 		r.write(filepath.Join(corpus.Folder, name, corpus.File), text)

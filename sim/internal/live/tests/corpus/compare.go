@@ -3,10 +3,10 @@ package corpus
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/sim/internal/explain/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/terminal/exit"
 )
 
@@ -27,8 +27,8 @@ type Outcome struct {
 	Output   string // all that a user can read
 }
 
-// Compare returns each difference between an outcome and what the case says. cures is the text of docs/reference/clients.md.
-func (p Play) Compare(o Outcome, cures string) error {
+// Compare returns each difference between an outcome and what the case says.
+func (p Play) Compare(o Outcome) error {
 	var all []error
 	differs := func(format string, args ...any) { all = append(all, fmt.Errorf(format, args...)) }
 	if p.Depth == Replay && o.Missed != "" {
@@ -50,7 +50,7 @@ func (p Play) Compare(o Outcome, cures string) error {
 		}
 	}
 	if status == exit.Broken {
-		all = append(all, p.compareCause(o, cures))
+		all = append(all, p.compareCause(o))
 	}
 	for _, text := range p.Says {
 		if !strings.Contains(o.Output, text) {
@@ -69,7 +69,7 @@ func (p Play) Compare(o Outcome, cures string) error {
 	return errors.Join(all...)
 }
 
-func (p Play) compareCause(o Outcome, cures string) error {
+func (p Play) compareCause(o Outcome) error {
 	switch {
 	case p.Cause != "" && o.Cause != p.Cause:
 		return fmt.Errorf("the cause is %q, want %q", o.Cause, p.Cause)
@@ -78,13 +78,10 @@ func (p Play) compareCause(o Outcome, cures string) error {
 	case o.Client != p.Client:
 		return fmt.Errorf("the cure is for %q, want %q", o.Client, p.Client)
 	}
-	rows := regexp.MustCompile(regexp.QuoteMeta("| "+p.Client+" | "+p.Cause+" | ") + `(.+) \|`)
-	for _, row := range rows.FindAllStringSubmatch(cures, -1) {
-		// A program that commits by itself does not get the rest.
-		forAll, _, _ := strings.Cut(strings.ReplaceAll(row[1], "`", ""), " If automatic commits are on")
-		if strings.Contains(o.Setting, forAll) {
+	for _, setting := range cause.Settings(p.Client, p.Cause) {
+		if strings.Contains(o.Setting, setting) {
 			return nil
 		}
 	}
-	return fmt.Errorf("the cure is %q, and the manual has no such row for %s and %q", o.Setting, p.Client, p.Cause)
+	return fmt.Errorf("the cure is %q, and package cause has no such row for %s and %q", o.Setting, p.Client, p.Cause)
 }

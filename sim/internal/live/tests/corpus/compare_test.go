@@ -7,7 +7,7 @@ import (
 )
 
 func TestCompare(t *testing.T) {
-	const cures = "| Java | weak acks | Set `acks=all`. If automatic commits are on, turn them off. |\n"
+	const setting = "Before Kafka 3.0, the default is acks=1. Set acks=all."
 	cases, err := Parse("a", "a", `
 		wrong: a
 		correct: b
@@ -25,7 +25,7 @@ func TestCompare(t *testing.T) {
 	}
 	const json = `{"table":{"left":0},"runs":4,"faults":2}`
 	right := map[Role]Outcome{
-		Wrong:   {Status: 1, Broken: []string{"at least once"}, Cause: "weak acks", Client: "Java", Setting: "Set acks=all.", Output: "lost", JSON: json},
+		Wrong:   {Status: 1, Broken: []string{"at least once"}, Cause: "weak acks", Client: "Java", Setting: setting, Output: "lost", JSON: json},
 		Correct: {Held: []string{"at least once", "exactly once"}, JSON: json},
 	}
 	for _, c := range []struct {
@@ -44,7 +44,7 @@ func TestCompare(t *testing.T) {
 		{Correct, func(o *Outcome) { o.Held = nil }, "no claim has held"},
 		{Wrong, func(o *Outcome) { o.Cause = "" }, `the cause is ""`},
 		{Wrong, func(o *Outcome) { o.Client = "sarama" }, `the cure is for "sarama"`},
-		{Wrong, func(o *Outcome) { o.Setting = "Set acks=1." }, "the manual has no such row"},
+		{Wrong, func(o *Outcome) { o.Setting = "Set acks=1." }, "package cause has no such row"},
 		{Wrong, func(o *Outcome) { o.Output = "" }, `does not say "lost"`},
 		{Correct, func(o *Outcome) { o.Output = "panic: nil" }, `says "panic"`},
 		{Correct, func(o *Outcome) { o.JSON = strings.Replace(json, "0", "3", 1) }, "table.left is 3, want = 0"},
@@ -54,7 +54,7 @@ func TestCompare(t *testing.T) {
 	} {
 		outcome := right[c.role]
 		c.change(&outcome)
-		if got := fmt.Sprint(cases[0].play(Replay, c.role).Compare(outcome, cures)); !strings.Contains(got, c.want) {
+		if got := fmt.Sprint(cases[0].play(Replay, c.role).Compare(outcome)); !strings.Contains(got, c.want) {
 			t.Errorf("%s, %+v: %s, want %s", c.role, outcome, got, c.want)
 		}
 	}
