@@ -16,7 +16,7 @@ func TestHelp(t *testing.T) {
 		{causes, 0, "# Dual write\n", "](../"},
 		{causes + "#commits-first", 0, "# Commits first\n", "# Dual write"},
 		{causes + "#commits-first", 0, "**Cure:** Commit an offset only", "acks=all"},
-		{causes + "#weak-acks", 0, "**sarama:** The default is WaitForLocal", "AsyncProducer"},
+		{causes + "#weak-acks", 0, "**Cure:** Set acks=all", "# Dual write"},
 		{"docs", 0, causes, "docs/decisions/"},
 		{"docs/none", misused, causes, "docs/decisions/"},
 		{"docs/../go.mod", misused, "live: the manual has no page", "#"},

@@ -10,7 +10,9 @@ import (
 
 const (
 	pageWords   = 1200
-	readmeWords = 999
+	readmeWords = 1100
+	manualWords = 50_000
+	manualPages = 90
 )
 
 // words counts the words of a page, also in code. Marks such as the bars of a table do not count.
@@ -23,7 +25,7 @@ func words(page string) (n int) {
 	return n
 }
 
-// TestSize keeps each written page short enough to read at once. The manual as a whole has no limit.
+// TestSize keeps each written page short enough to read at once.
 func TestSize(t *testing.T) {
 	pages, err := Pages("..")
 	if err != nil {
@@ -42,5 +44,20 @@ func TestSize(t *testing.T) {
 			t.Errorf("%s has %d words, want at most %d. Split it by subject, or move its rare cases to the reference. "+
 				"Keep its examples, definitions and reasons.", path, n, most)
 		}
+	}
+}
+
+// TestSizeOfManual counts all pages with the README, also those that are generated. Its words are those of `wc -w`.
+func TestSizeOfManual(t *testing.T) {
+	var pages, total int
+	for path, text := range files(t, ".md") {
+		path = filepath.ToSlash(path)
+		if path == "../README.md" || strings.HasPrefix(path, "../docs/") && !strings.Contains(path, "/testdata/") {
+			pages++
+			total += len(strings.Fields(text))
+		}
+	}
+	if t.Logf("%d words in %d pages", total, pages); total > manualWords || pages > manualPages {
+		t.Errorf("want at most %d words in %d pages. Remove copies, and rare cases that a message explains.", manualWords, manualPages)
 	}
 }

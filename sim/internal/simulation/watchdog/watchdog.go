@@ -101,7 +101,7 @@ func end(name, why string, s schedule.Schedule) {
 	}
 	fmt.Fprintf(os.Stderr, "hopcheck: %s cannot end: %s.\n"+
 		"Virtual time moves only while all goroutines wait for a timer, the network or each other.\n"+
-		"`live exec -- COMMAND` tests the program as it is, in real time. See: %s\n"+
+		"`live exec -- COMMAND` tests the program as a real process. See: %s\n"+
 		"the schedule and the goroutines of this run: %s\n", name, why, manual.Command("docs/tutorials/exec.md"), save(text))
 	halt.Abandon("a run that cannot end: " + why)
 	halt.Exit(3)
