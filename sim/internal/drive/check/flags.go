@@ -20,7 +20,7 @@ var (
 		"seed of the campaign, like -rapid.seed; 0: a new one from the clock, which is printed")
 	schedulesFlag = flag.Int("hopcheck.schedules", 0,
 		"how many schedules to run, like -rapid.checks; 0: what the test says")
-	keepGoingFlag = flag.Bool("hopcheck.keep-going", false, "fill the table even after a failure")
+	keepGoingFlag = flag.Bool("hopcheck.keep-going", false, "continue after a failure")
 )
 
 // applyFlags overrides the options of a test by rapid's flags, and both by ours.

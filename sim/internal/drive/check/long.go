@@ -16,9 +16,9 @@ import (
 
 // The flags for long campaigns.
 var (
-	forFlag        = flag.Duration("hopcheck.for", 0, "run each campaign for so long, such as 5m")
+	forFlag        = flag.Duration("hopcheck.for", 0, "run each test for this long, such as 5m")
 	everyFaultFlag = flag.Bool("hopcheck.every-fault", false, "after the table, try every single fault at every event")
-	workersFlag    = flag.Uint("hopcheck.workers", 0, "how many processes share a test that lasts; 0: one for each core")
+	workersFlag    = flag.Uint("hopcheck.workers", 0, "how many worker processes run a long test; 0: one for each core")
 	shardFlag      shard.Shard
 )
 

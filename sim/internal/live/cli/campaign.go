@@ -28,14 +28,15 @@ var defaultOutage time.Duration
 
 // campaignFlags adds the flags that exec and run share.
 func campaignFlags(fl *pflag.FlagSet, o *runner.Options) {
-	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
+	fl.DurationVar(&o.For, "for", 0, "keep starting runs for this long: first the fault table, then random faults")
 	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(scenario.Risks(), ", ")+
 		". gaps is input with offset gaps. untested:ROW accepts the untested cells in a row of the table, topic:NAME a topic without input, "+
 		"and empty:NAME a table or a bucket in which the program finds nothing")
-	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m, and 65m if the program still tries then), "+
-		"and the program (default: 10m). A lower value also shortens delays and pauses")
-	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")
-	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: for each core up to 1.5 if the clock jumps, 12 on the real clock, or 4 on a cluster)")
+	fl.DurationVar(&o.Outage, "outage", defaultOutage, "how long a server or the program is down (default: 3m for a server, "+
+		"65m if the program keeps retrying, and 10m for the program). A lower value also shortens delays and pauses")
+	fl.BoolVar(&o.KeepGoing, "keep-going", false, "continue after a failure, and list all problems")
+	fl.IntVar(&o.Workers, "workers", 0, "how many runs to make in parallel. The default depends on the cores: up to 1.5 runs per core "+
+		"if the clock jumps, 12 on the real clock, and 4 with your own cluster")
 }
 
 // ofCampaign are the flags that choose schedules. A replay does not need them.

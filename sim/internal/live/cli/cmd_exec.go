@@ -139,15 +139,16 @@ func (p *program) execCommand() *cobra.Command {
 	fl.SetInterspersed(false)
 	records.add(fl)
 	fl.StringVar(&t.Sink, "sink", "", "shell command that prints a line for each result that the test cannot see, as in a file or "+
-		"a server of your own. It sees topics, S3, its own databases and the services of --web")
+		"a server of your own. The test already sees topics, S3, its databases and the services of --web")
 	fl.StringVar(&claims, "claim", "", "guarantee to test: at-least-once, at-most-once, exactly-once, in-order, "+
 		"latest-wins, same-state, once-per-event, all-or-nothing, no-poison-pill or no-needless-duplicates, several with commas "+
-		"(default: at-least-once, and the same state of tables without IDs; with rules, none)")
+		"(default: at-least-once, and same-state for tables without IDs. A rule replaces this default only in sinks "+
+		"where it notices a lost write)")
 	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, unstorable, large, aborted or resent; "+
 		"or the faults hang, adds-partition, wipe (with --state) and, on the real clock, downtime; or retries, to repeat a request that got no response. Several with commas")
 	databases.add(fl, &t.Migrate)
 	fl.StringVar(&t.Objects, "objects", "", "`folder` with the objects that S3 has when a run begins. Its subfolders are the buckets")
-	fl.StringVar(&t.Hop.FirstRows, "first-rows", "", "`file` of SQL, or COLLECTION.json, with rows that each ID of the input needs. It has marks such as {id}")
+	fl.StringVar(&t.Hop.FirstRows, "first-rows", "", "`file` of SQL, or COLLECTION.json, with rows that each ID of the input needs. It can use {id}")
 	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
 		"the sums that --sink prints can be compared")
 	fl.StringArrayVar(&t.State, "state", nil, "`FOLDER` in which the program keeps state, relative to --dir. Each run and each replica gets its own, empty at first")
@@ -158,7 +159,8 @@ func (p *program) execCommand() *cobra.Command {
 	services.declare(fl)
 	fl.StringVar(&t.Hop.Topic, "from", "", "topic for --record, or for samples that name none, if the program reads several")
 	fl.StringVar(&t.Hop.Group, "group", "", "consumer group to judge, if the program has several")
-	fl.IntVar(&t.Hop.Records, "records", 40, "records for each topic in a run, more for a long file of samples, or if the program commits by a timer")
+	fl.IntVar(&t.Hop.Records, "records", 40, "input records for each topic in a run. The test may send more if the file of samples is long, "+
+		"or if the program commits by a timer")
 	fl.Int32Var(&t.Hop.Partitions, "partitions", 2, "partitions of each topic")
 	fl.IntVar(&t.Hop.Replicas, "replicas", 1, "processes that run the program, in one group")
 	fl.StringVar(&brokers, "brokers", "", "test on this Kafka cluster, host:port, instead of a broker of its own. The names of "+
@@ -166,11 +168,11 @@ func (p *program) execCommand() *cobra.Command {
 	fl.BoolVar(&yes, "yes", false, "use brokers of another machine")
 	addStatedDefaults(fl)
 	campaignFlags(fl, &o)
-	fl.Var(&o.Shard, "shard", "run this part of the table, and write its result for live merge")
+	fl.Var(&o.Shard, "shard", "run this part of the fault table, and write its result for live merge")
 	fl.Uint64Var(&o.Seed, "seed", 1, "seed for bursts of input, and for the random runs after the table")
-	fl.IntVar(&kills, "kills", 0, "how many runs to make (default: all that the table needs). Each write gets a kill and a refusal, even if that takes more")
+	fl.IntVar(&kills, "kills", 0, "how many runs to make (default: the whole fault table). Each write gets a kill and a refusal, even if that takes more")
 	c.MarkFlagsMutuallyExclusive("kills", "for")
-	fl.StringVar(&file, "schedule", "", "run this schedule alone, which an earlier run has saved")
+	fl.StringVar(&file, "schedule", "", "replay only this saved schedule")
 	fl.StringVar(&t.Out, "out", "exec", "folder for the report, the log, and the files of a run that breaks the guarantee")
 	addProgramStartFlags(fl, &t.Start)
 	addIsolationFlags(fl, &t.Start)

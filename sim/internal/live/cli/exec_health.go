@@ -11,7 +11,7 @@ import (
 )
 
 func healthFlag(fl *pflag.FlagSet, probe *string) {
-	fl.StringVar(probe, "health", "", "liveness `probe` that restarts it in production: ':8088/health' for HTTP, ':8088' for TCP, "+
+	fl.StringVar(probe, "health", "", "liveness `probe` that restarts the program in production: ':8088/health' for HTTP, ':8088' for TCP, "+
 		"or a shell command. Its times may follow: ':8088/health (period=30s, threshold=10, timeout=5s, grace=1m, delay=2m)', "+
 		"and a startup probe: ':8088/health; startup (threshold=30)'. '(grace=1m)' states only the time after each SIGTERM")
 }

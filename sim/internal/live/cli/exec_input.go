@@ -33,7 +33,7 @@ func (f *inputFlags) add(fl *pflag.FlagSet) {
 		"with the same value get the same ID and key, and come in their order")
 	fl.StringArrayVar(&f.keys, "key", nil, "`[TOPIC=]KEY` of each record: {id}, user-{n}, {.field}, long:{id} or null "+
 		"(default: that of the sample, or key-{n})")
-	fl.StringArrayVar(&f.headers, "header", nil, "`[TOPIC=]NAME=VALUE` of a header of each record, with marks as in --key")
+	fl.StringArrayVar(&f.headers, "header", nil, "`[TOPIC=]NAME=VALUE` of a header of each record, with placeholders as in --key")
 	f.schemas.add(fl)
 }
 

@@ -17,7 +17,7 @@ func producerFlags(fl *pflag.FlagSet, t *exec.Program) {
 	fl.String("request", "", "send HTTP requests instead of records: 'POST /orders', 'POST :8080/orders', or "+
 		"@FILE.http with headers and a body, or with a sequence of requests. The default body is that of --record or --input")
 	fl.StringVar(&t.Relay, "relay", "", "shell command of a second program, such as the relay of an outbox")
-	fl.DurationVar(&t.Hop.Rest, "rest", 0, "judge the program when it has written nothing new for so long, not by its commits "+
+	fl.DurationVar(&t.Hop.Rest, "rest", 0, "treat the program as finished after this time without a new write, and ignore its commits "+
 		"(default for a program without commits: 5m, or 30s on the real clock)")
 }
 

@@ -47,7 +47,7 @@ func statementFlags(fl *pflag.FlagSet, hop *hop.Settings) {
 	}
 	for role, usage := range map[props.Role]string{
 		props.Results:     "sink of results, such as 'topic invoices': each record needs a row in one of these",
-		props.DeadLetters: `sink whose rows excuse missing results, or their state: "table outbox where status = 'FAILED'"`,
+		props.DeadLetters: `sink with dead letters, or the state that marks a failed row: "table outbox where status = 'FAILED'"`,
 		props.Ignored:     "sink that is not judged, such as 'topic logs'",
 		props.Temporary:   "sink that must be empty at the end, such as 'table outbox'",
 	} {

@@ -78,6 +78,9 @@ func (p *runDispatcher) play(ctx context.Context, request runRequest) (result *r
 	if result.BackedOff {
 		p.backedOff.Store(true)
 	}
+	if err == nil {
+		p.env.noteSilence(request.spec.Schedule, result.History)
+	}
 	p.pythonLines.add(result.PythonLines)
 	result.PythonLines = nil // a result may be kept for long
 	result.logCosts(p.env.console)
@@ -115,7 +118,7 @@ func (p *runDispatcher) startWorkerIfNew(w *workerHandle) (err error) {
 		PreparedDatabases: env.config.Prepared(), Isolation: env.startOptions.Isolation,
 		RunsDir:      env.router.runsDir,
 		Certificates: env.router.certificates, NoTLS: env.router.noTLS, OmittedEnvVars: env.router.omittedEnvVars,
-		Files: env.files, CrashLog: p.crashLogPath(), PythonProbe: env.pythonProbe,
+		Files: env.files, CrashLog: p.crashLogPath(), PythonProbe: env.pythonProbe, NodeTimers: env.nodeTimers,
 		DiscoveryHistories: p.discoveryHistories, Protection: p.discovered.protection, WindowClosingRecords: hop.World.Hop.Source.Later,
 	}})
 	return nil

@@ -1,17 +1,21 @@
 package exec
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim/internal/live/host/clock"
 	"github.com/hopcheck/hopcheck/sim/internal/live/host/netpolicy"
+	"github.com/hopcheck/hopcheck/sim/internal/live/host/place"
 	"github.com/hopcheck/hopcheck/sim/internal/live/host/sandbox"
 	programs "github.com/hopcheck/hopcheck/sim/internal/live/run/program"
 	"github.com/hopcheck/hopcheck/sim/internal/live/run/quickstart"
 	"github.com/hopcheck/hopcheck/sim/internal/live/run/waits"
+	"github.com/hopcheck/hopcheck/sim/internal/live/runtimes/nodetimers"
 	"github.com/hopcheck/hopcheck/sim/internal/live/runtimes/pythonlines"
 	"github.com/hopcheck/hopcheck/sim/internal/terminal/exit"
 )
@@ -30,8 +34,11 @@ type testEnv struct {
 	crossRun crossRunState
 	// pythonProbe changes only during discovery.
 	pythonProbe pythonlines.Probe
+	nodeTimers  nodetimers.Script
 	// postponesLaterWork says that discovery does not wait for writes by a slow timer: see later_work.go.
 	postponesLaterWork bool
+	// silence is for how long the program has written nothing in the run with an hour without input.
+	silence atomic.Int64
 	// reserveRecordIDs returns the first of n IDs that no other run has.
 	reserveRecordIDs func(n int) int
 }
@@ -79,7 +86,7 @@ func (e *testEnv) open() (end func(), err error) {
 		end()
 		return nil, err
 	}
-	if err := e.installPythonProbe(); err != nil {
+	if err := errors.Join(e.installPythonProbe(), e.installNodeTimers()); err != nil {
 		end()
 		return nil, exit.Failed(err)
 	}
@@ -112,6 +119,14 @@ func (e *testEnv) prepareIsolation() error {
 	return requireIsolationForClockJumps(e.config, e.startOptions)
 }
 
+// installNodeTimers does nothing on the real clock, where a timer costs little.
+func (e *testEnv) installNodeTimers() (err error) {
+	if clock.Jumps() {
+		e.nodeTimers, err = nodetimers.Install(place.Real(e.router.tempDir()))
+	}
+	return err
+}
+
 func (e *testEnv) prepareJVMs() {
 	all := []programs.Member{{Name: stateFolder, Args: e.config.Command, Dir: e.config.Dir}}
 	for _, m := range e.config.Members {
@@ -127,6 +142,7 @@ func (e *testEnv) openInWorker(from *workerSetup) (end func(), err error) {
 	e.startOptions.Isolation = from.Isolation
 	e.files = from.Files
 	e.pythonProbe = from.PythonProbe
+	e.nodeTimers = from.NodeTimers
 	e.router, err = openConnectionRouter(e.startOptions, from.Certificates)
 	if err != nil {
 		return nil, err

@@ -182,6 +182,7 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 		r.discoveryMonitor.attachServers(r.servers)
 	}
 	setup, command := r.setup, programCommand(r.env, r.setup, r.servers)
+	command.Node = r.env.nodeTimers
 	if r.request.sourceLineReplay == nil { // that one has a probe of its own
 		command.Python = programs.Python{Probe: r.env.pythonProbe, Records: setup.pythonRecordsDir()}
 	}

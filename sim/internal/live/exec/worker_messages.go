@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/live/run/proc"
 	programs "github.com/hopcheck/hopcheck/sim/internal/live/run/program"
 	"github.com/hopcheck/hopcheck/sim/internal/live/run/waits"
+	"github.com/hopcheck/hopcheck/sim/internal/live/runtimes/nodetimers"
 	"github.com/hopcheck/hopcheck/sim/internal/live/runtimes/pythonlines"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/play/input"
@@ -43,6 +44,7 @@ type workerSetup struct {
 	Files             testFiles
 	CrashLog          string
 	PythonProbe       pythonlines.Probe
+	NodeTimers        nodetimers.Script
 
 	// From these, it finds the same world as the main process.
 	DiscoveryHistories   []*model.History

@@ -96,7 +96,7 @@ func TestEndlessPollingIsNamed(t *testing.T) {
 // TestUpkeepWaitsLonger has five sleeps of 1 s, because the kernel still ends each one after that real time. The name
 // of the file becomes that of the thread.
 func TestUpkeepWaitsLonger(t *testing.T) {
-	for name, longer := range map[string]bool{"G1 Service": true, "G1 Server": false} {
+	for name, longer := range map[string]bool{"G1 Service": true, "G1 Refine#0": true, "kafka-coordinat": false, "G1 Server": false} {
 		program := t.TempDir() + "/" + name
 		check(os.Symlink(must(os.Executable()), program))
 		if jumped, stretched := jumpedDuring(t, program, "nanosleep", "5", "1000"); jumped > 10*time.Second != longer || stretched != "" {

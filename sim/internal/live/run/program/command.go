@@ -15,6 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/live/host/disk"
 	"github.com/hopcheck/hopcheck/sim/internal/live/host/sandbox"
 	"github.com/hopcheck/hopcheck/sim/internal/live/host/trust"
+	"github.com/hopcheck/hopcheck/sim/internal/live/runtimes/nodetimers"
 	"github.com/hopcheck/hopcheck/sim/internal/terminal/exit"
 	"github.com/hopcheck/hopcheck/sim/internal/util/harness"
 )
@@ -70,9 +71,10 @@ type Command struct {
 	// Keys are the fields and headers of its HTTP requests that have an idempotency key.
 	Keys []string `json:"keys,omitempty"`
 	// ShortLifetimes asks its pools to replace their connections soon.
-	ShortLifetimes bool   `json:"short_lifetimes,omitempty"`
-	Java           Java   `json:"java,omitzero"`
-	Python         Python `json:"python,omitzero"`
+	ShortLifetimes bool              `json:"short_lifetimes,omitempty"`
+	Java           Java              `json:"java,omitzero"`
+	Python         Python            `json:"python,omitzero"`
+	Node           nodetimers.Script `json:"node,omitempty"`
 	// Target is where it runs. The run's manifest has it.
 	Target target.Target `json:"-"`
 }
@@ -122,7 +124,7 @@ func (c Command) startAndWait(ctx context.Context) error {
 	if c.Isolation == sandbox.Filter { // some systems let a process read only the memory of its descendants
 		sandbox.AdoptOrphans()
 	}
-	observed, record, err := c.Python.observe(own)
+	observed, record, err := c.Python.observe(c.Node.Environment(args, own))
 	if err != nil {
 		return harness.Failed("the folder of the run", err)
 	}

@@ -66,8 +66,8 @@ func (t *tracer) beginWait(c *call, kind *timedCall) {
 	if w.until, w.byKernel = w.began+timeout, real+timeout; w.absolute {
 		w.byKernel = w.until // the kernel's clock is behind
 	}
-	if c.waitsForUpkeep(timeout) {
-		w.until, w.latest, w.stretched = w.began+upkeepEvery, w.began+2*upkeepEvery, true
+	if every := c.upkeepFor(timeout); every > 0 {
+		w.until, w.latest, w.stretched = w.began+every, w.began+2*every, true
 	}
 	c.wait, t.nextDue = w, min(t.nextDue, t.due(w))
 	if c.thread == t.busy { // it may be the last one that works
