@@ -79,7 +79,7 @@ var mistakes = []mistake{
 	{"finishesOutOfOrder", cause.CommitsFirst, finishesOutOfOrder, []string{"the first one that is not finished"}, "was finished first"},
 	{"namesByFirstOffset", cause.StaleWrite, namesByFirstOffset, []string{"the last offset into the name"}, "one with fewer records"},
 	{"commitsOwnOffset", cause.OneBehind, commitsOwnOffset, []string{"plus 1"}, "keeps a lag of 1"},
-	{"commitsWhileIdle", cause.TooHigh, commitsWhileIdle, []string{"has that 1 already"}, "past the end of the log at"},
+	{"commitsWhileIdle", cause.TooHigh, commitsWhileIdle, []string{"is already the next offset"}, "past the end of the log at"},
 	{"commitsTwoMore", cause.TooHigh, commitsTwoMore, []string{"plus 1"}, "> commit offset"},
 	{"commitsEverywhere", cause.TooHigh, commitsEverywhere, []string{"of each partition"}, "> commit offset"},
 	{"countsOffsets", cause.WaitsAtGap, countsOffsets, []string{"Keep the offsets that were delivered"}, "> Produce labels progress_test.go:"},

@@ -120,11 +120,11 @@ var All = []Cause{
 		"After a timeout, an outage or a restart, leave the row waiting and try again."},
 	{ConfirmsFirst, "Confirm a position only after the broker has acknowledged each record up to it. If your library confirms by itself, turn that off."},
 	{ResumesLate, "Use a slot that is not temporary, and resume at its confirmed position: start at 0/0, not at the end of the log."},
-	{PassesNumber, "Do not read above the last number or time: they are not committed in their order. Select the rows that are not " +
+	{PassesNumber, "Do not select rows by id > last_id or by time: rows can commit in another order. Select the rows that are not " +
 		"sent yet, and mark or delete each one after the broker has acknowledged it."},
 	{EventFirst, "Insert the event into an outbox in the same transaction as the data, and let a relay send it. Sending it after the commit " +
 		"is not enough: the process can die between the two."},
-	{TooHigh, "Commit the offset of the last finished record of each partition plus 1. The position of a consumer has that 1 already. " +
+	{TooHigh, "For each partition, commit the last finished offset + 1. The position of a consumer is already the next offset. " +
 		"Never commit the high watermark."},
 	{Cancelled, "Do not commit a record whose work the shutdown has cancelled, nor a later one of its partition. It then comes again " +
 		"after the restart."},
@@ -142,8 +142,8 @@ var All = []Cause{
 	{NotIdempotent, "Let a repeated record change nothing: store its ID as a unique key in the same transaction, and skip a known ID " +
 		"(PostgreSQL: ON CONFLICT DO NOTHING; MySQL: catch the error 1062; MongoDB: an upsert), " +
 		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction."},
-	{NoLastCommit, "Finish and commit the records in progress before the partition goes: in the callback for revoked partitions, and at " +
-		"SIGTERM with a context that is not cancelled." + killStillRepeats},
+	{NoLastCommit, "Finish and commit the current records in the callback for revoked partitions, and at SIGTERM. " +
+		"At SIGTERM, use a context that is not cancelled." + killStillRepeats},
 	{MovesBack, "Commit only offsets above the last committed one, and drop those of a partition when it is revoked or lost." + killStillRepeats},
 	{TwoReaders, "Subscribe to the topic in one consumer group. A group ID alone divides nothing if you assign the partitions yourself." +
 		killStillRepeats},

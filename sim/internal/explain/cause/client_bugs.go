@@ -5,6 +5,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/trace"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // The facts of this file show known bugs of clients, which a correct program cannot see.
@@ -24,7 +25,7 @@ func offsetsNeverSent(c *failure) *evidence {
 	if added == nil || end == nil || end.At-added.At < silence {
 		return nil
 	}
-	if !usesLibrdkafka(c, added.Proc) {
+	if !usesClient(c, added.Proc, model.Librdkafka) {
 		return nil
 	}
 	if sendsOrEndsAfter(c, added, model.TxnOffsetCommit, "EndTxn") {
@@ -46,7 +47,7 @@ func offsetsNeverFetched(c *failure) *evidence {
 	refused := c.Run.LastEvent(func(e *model.Event) bool {
 		return e.Kind == model.Reply && e.Op == "OffsetFetch" && e.Err == "NOT_COORDINATOR"
 	})
-	if refused == nil || end == nil || end.At-refused.At < silence || !usesLibrdkafka(c, refused.Proc) {
+	if refused == nil || end == nil || end.At-refused.At < silence || !usesClient(c, refused.Proc, model.Librdkafka) {
 		return nil
 	}
 	if sendsOrEndsAfter(c, refused, "OffsetFetch") {
@@ -55,9 +56,32 @@ func offsetsNeverFetched(c *failure) *evidence {
 	return shownBy(trace.Steps{c.Missing().First()}, "OffsetFetch fails with NOT_COORDINATOR, and the client never sends it again.")
 }
 
-// usesLibrdkafka looks in all runs. The history of a later round lacks the start of a process, at which a client names itself.
-func usesLibrdkafka(c *failure, proc string) bool {
-	return slices.ContainsFunc(c.runs(), func(run *trace.Run) bool { return run.History.ClientOf(proc) == model.Librdkafka })
+var curesForProducerThatGivesUp = choices{
+	{always, "After a final error, an idempotent producer of kafka-python 3.0 fails each later send. Exit the process or create a " +
+		"new producer after such an error, or set enable_idempotence=False."},
+}
+
+// producerGivesUp finds an idempotent producer of kafka-python that sends nothing more after one record was refused, although its
+// process lives on.
+func producerGivesUp(c *failure) *evidence {
+	refused := c.Run.LastEvent(func(e *model.Event) bool { return e.Kind == model.Reply && e.Op == "Produce" })
+	if refused == nil || c.Run.Unfinished == nil || refused.Producer == 0 || refused.TxnID != "" {
+		return nil
+	}
+	isFinal := func(p model.Part) bool { return slices.Contains(schedule.Finals(schedule.PointOf(refused)), p.Err) }
+	if !slices.ContainsFunc(refused.Parts, isFinal) || !usesClient(c, refused.Proc, model.KafkaPython) {
+		return nil
+	}
+	if sendsOrEndsAfter(c, refused, "Produce", "InitProducerID") {
+		return nil
+	}
+	last := c.Steps.Where(func(s *trace.Step) bool { return s.Op == "Produce" }).Last()
+	return shownBy(trace.Steps{last}, "The broker refuses one record, and the producer never sends another.")
+}
+
+// usesClient looks in all runs. The history of a later round lacks the start of a process, at which a client names itself.
+func usesClient(c *failure, proc, client string) bool {
+	return slices.ContainsFunc(c.runs(), func(run *trace.Run) bool { return run.History.ClientOf(proc) == client })
 }
 
 // sendsOrEndsAfter reports whether the process of an event later sends one of these requests or ends, before the test gives up.

@@ -181,6 +181,7 @@ var rules = []rule{
 	{cause: SkipsCommit, needs: facts{isStuck, skipsCommit}},
 	{cause: Stalls, needs: facts{isStuck, offsetsNeverSent}, cures: curesForOffsetsNeverSent},
 	{cause: Stalls, needs: facts{isStuck, offsetsNeverFetched}, cures: curesForOffsetsNeverFetched},
+	{cause: Stalls, needs: facts{isStuck, producerGivesUp}, cures: curesForProducerThatGivesUp},
 	{cause: FailedStart, needs: facts{anyOf(isStuck, lacksEffect), failedStart}},
 	{cause: Stops, needs: facts{isStuck, stops}, cures: curesForStoppedConsumer},
 	{cause: Stalls, needs: facts{anyOf(isStuck, lacksEffect), stalls}, cures: curesForStall},
