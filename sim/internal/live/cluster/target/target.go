@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/internal/live/cluster/local"
+	"github.com/hopcheck/hopcheck/sim/internal/util/environ"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -144,10 +145,8 @@ func (t Target) WithLogin(found Target) Target {
 
 // variable returns a variable of the target's environment, else of this process's.
 func (t Target) variable(name string) string {
-	for _, v := range slices.Backward(t.environment) {
-		if value, ok := strings.CutPrefix(v, name+"="); ok {
-			return value
-		}
+	if value, found := environ.Lookup(t.environment, name); found {
+		return value
 	}
 	return os.Getenv(name)
 }

@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/internal/util/environ"
 )
 
 // From is where a path begins. The zero value is the working directory, with the variables of this process.
@@ -91,10 +93,8 @@ func (f From) variable(name string) (value string, set bool) {
 	if value = os.Getenv(name); name == "PWD" {
 		value, _ = os.Getwd() // only shells keep that variable right
 	}
-	for _, v := range f.Env {
-		if own, found := strings.CutPrefix(v, name+"="); found {
-			value = own
-		}
+	if own, found := environ.Lookup(f.Env, name); found {
+		value = own
 	}
 	return value, value != ""
 }

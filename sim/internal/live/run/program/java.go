@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/internal/util/environ"
 )
 
 // Java says how a program on the JVM is started. The zero value changes nothing. Options of the program win over these.
@@ -41,7 +43,6 @@ func (c Command) withJar() []string {
 
 // withJava adds the options for the JVM to the environment of a replica.
 func (c Command) withJava(environment []string, replica int) ([]string, error) {
-	const variable = "JAVA_TOOL_OPTIONS="
 	var options []string
 	if c.Java.Quick {
 		// The first option alone shrinks the code cache from its usual 240 MB to 48 MB. The counters for jstat would wake a
@@ -61,11 +62,5 @@ func (c Command) withJava(environment []string, replica int) ([]string, error) {
 	if options == nil {
 		return environment, nil
 	}
-	var own string
-	for _, v := range environment { // the last one counts
-		if value, ok := strings.CutPrefix(v, variable); ok {
-			own = " " + value
-		}
-	}
-	return append(environment, variable+strings.Join(options, " ")+own), nil
+	return append(environment, environ.Prepend(environment, "JAVA_TOOL_OPTIONS", strings.Join(options, " "), " ")), nil
 }

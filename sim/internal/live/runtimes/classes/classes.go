@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/internal/live/host/procfs"
+	"github.com/hopcheck/hopcheck/sim/internal/util/environ"
 )
 
 // JVM is a command that starts one.
@@ -52,12 +53,8 @@ func Look(pid string) (j JVM, ok bool) {
 
 // Variable returns the value of one in its environment.
 func (j JVM) Variable(name string) string {
-	for _, v := range slices.Backward(j.Env) {
-		if value, ok := strings.CutPrefix(v, name+"="); ok {
-			return value
-		}
-	}
-	return ""
+	value, _ := environ.Lookup(j.Env, name)
+	return value
 }
 
 // conflicts matches options with which a JVM may refuse ours. A file of options (@file) may have any of them.

@@ -10,7 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/internal/util/environ"
 )
 
 //go:embed timers.js
@@ -33,15 +34,8 @@ var launchers = []string{"node", "nodejs", "npm", "pnpm", "yarn"}
 
 // Environment returns that of a command, with the script if it starts Node.
 func (s Script) Environment(command, own []string) []string {
-	const variable = "NODE_OPTIONS="
 	if s == "" || !slices.Contains(launchers, filepath.Base(command[0])) {
 		return own
 	}
-	var options string
-	for _, v := range own { // the last one counts
-		if value, ok := strings.CutPrefix(v, variable); ok {
-			options = " " + value
-		}
-	}
-	return append(slices.Clip(own), fmt.Sprintf("%s--require %q%s", variable, s, options))
+	return append(slices.Clip(own), environ.Prepend(own, "NODE_OPTIONS", fmt.Sprintf("--require %q", s), " "))
 }

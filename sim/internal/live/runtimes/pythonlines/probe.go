@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/internal/util/environ"
 )
 
 var (
@@ -44,14 +46,7 @@ func (p Probe) IsOn() bool { return p.Scripts != "" }
 // Environment returns the variables of a program, with those that make each of its Python processes append to a record.
 func (p Probe) Environment(own []string, to Record) []string {
 	const separator = string(os.PathListSeparator)
-	path := p.Scripts
-	for _, variable := range own { // the last one counts
-		if value, ok := strings.CutPrefix(variable, "PYTHONPATH="); ok && value == "" {
-			path = p.Scripts // an empty entry would stand for the working directory
-		} else if ok {
-			path = p.Scripts + separator + value
-		}
-	}
+	path := environ.Prepend(own, "PYTHONPATH", p.Scripts, separator)
 	project := strings.Join(p.Project, separator)
-	return slices.Concat(own, []string{"PYTHONPATH=" + path, "HOPCHECK_LINES=" + string(to), "HOPCHECK_PROJECT=" + project})
+	return slices.Concat(own, []string{path, "HOPCHECK_LINES=" + string(to), "HOPCHECK_PROJECT=" + project})
 }

@@ -2,10 +2,10 @@ package corpus
 
 import (
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"mvdan.cc/sh/v3/shell"
+
+	"github.com/hopcheck/hopcheck/sim/internal/util/environ"
 )
 
 // Play is one program of a case at one depth, with the lines that apply to it.
@@ -56,11 +56,7 @@ func Words(text string, env []string) ([]string, error) {
 // Lookup returns a function that gives the last value of a variable in env.
 func Lookup(env []string) func(name string) string {
 	return func(name string) string {
-		for _, v := range slices.Backward(env) {
-			if value, found := strings.CutPrefix(v, name+"="); found {
-				return value
-			}
-		}
-		return ""
+		value, _ := environ.Lookup(env, name)
+		return value
 	}
 }
