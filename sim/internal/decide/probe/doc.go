@@ -13,5 +13,4 @@
 // # Reading order
 //
 // find.go: which probes are played, and what follows from them. probe.go: their input and their end. meter.go: what a history shows.
-// silence.go: when another run has already shown that there is no later work.
 package probe

@@ -78,9 +78,6 @@ func (p *runDispatcher) play(ctx context.Context, request runRequest) (result *r
 	if result.BackedOff {
 		p.backedOff.Store(true)
 	}
-	if err == nil {
-		p.env.noteSilence(request.spec.Schedule, result.History)
-	}
 	p.pythonLines.add(result.PythonLines)
 	result.PythonLines = nil // a result may be kept for long
 	result.logCosts(p.env.console)

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim/internal/live/host/clock"
@@ -37,8 +36,6 @@ type testEnv struct {
 	nodeTimers  nodetimers.Script
 	// postponesLaterWork says that discovery does not wait for writes by a slow timer: see later_work.go.
 	postponesLaterWork bool
-	// silence is for how long the program has written nothing in the run with an hour without input.
-	silence atomic.Int64
 	// reserveRecordIDs returns the first of n IDs that no other run has.
 	reserveRecordIDs func(n int) int
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/live/host/clock"
 	"github.com/hopcheck/hopcheck/sim/internal/live/run/runner"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // A program may write its records again long after their commit, as a relay or a compaction does. Only an idle hour shows that, and
@@ -61,13 +60,6 @@ func (t *Program) PostponeLaterWork(o runner.Options) {
 	t.env.postponesLaterWork = !slices.ContainsFunc(o.Saved, hasPeriod) && (o.Replay == nil || o.Replay.Period == 0)
 }
 
-// noteSilence takes a run of the campaign. One with an hour without input may save the postponed probe.
-func (e *testEnv) noteSilence(s schedule.Schedule, h *model.History) {
-	if s.Input == schedule.Quiet && len(s.Faults) == 0 && h != nil {
-		e.silence.Store(int64(probe.Silence(h)))
-	}
-}
-
 // FindsLaterWork plays the postponed probe, if that could change the outcome of a campaign. It reports whether the test must begin again
 // with [Program.Discover].
 func (t *Program) FindsLaterWork(ctx context.Context, o runner.Options, out *runner.Outcome) (bool, error) {
@@ -80,8 +72,6 @@ func (t *Program) FindsLaterWork(ctx context.Context, o runner.Options, out *run
 		omit("too long on the real clock")
 		return false, nil
 	case postponed == nil || out.Interrupted != nil || t.isBeyondRepair(out.Failure):
-		return false, nil
-	case postponed.world.Hop.Probe.IsCoveredBy(time.Duration(t.env.silence.Load())):
 		return false, nil
 	case o.Replay != nil && (out.Failure == nil || len(o.Replay.Faults) > 0): // a schedule without a period plays as for a quick program
 		return false, nil
