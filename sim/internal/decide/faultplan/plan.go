@@ -314,6 +314,8 @@ func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok b
 		round = int(always)
 	case p.RealTime && r.faults == refusedAgain: // frameworks give up by default, and a slow program's error paths come late
 		round = firstRound
+	case p.RealTime && r.rejects() && from.depth == 1 && earlier == 0 && at.isRareWrite(): // such code often ignores its errors
+		round = int(always)
 	case p.Jumps && r.column == down && r.prolongs && at.class == writes && from.depth+turn+earlier == 0: // after the core, it catches most
 		round = int(always)
 	case p.Jumps && r.column == killed && r.of == commits: // one run shows a short memory, and a program that is down needs no CPU

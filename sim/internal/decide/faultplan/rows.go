@@ -28,6 +28,9 @@ type row struct {
 	aims []successorAim
 }
 
+// isRareWrite reports whether the row is a write that ordinary work never needs.
+func (r *row) isRareWrite() bool { return r.class == writes && (r.handler || r.path == atShutdown) }
+
 // way is a fault that leads to an error path.
 type way struct {
 	recipe *recipe
