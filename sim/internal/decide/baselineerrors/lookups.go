@@ -1,6 +1,7 @@
 package baselineerrors
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -40,19 +41,14 @@ type Lookups struct {
 }
 
 // EmptyStores returns those in which the program looks for the data of its records, and never finds any. Their lookups have the ID of a
-// record, or begin with the input and are as many as the records.
+// record, or begin with the input. One is enough: it may be for a batch, or for a rare kind of record.
 func EmptyStores(h *model.History) []*Lookups {
-	all, records := lookupsIn(h)
-	return slices.DeleteFunc(all, func(l *Lookups) bool {
-		isForRecords := l.hasID || !l.beforeInput && records > 0 && len(l.Missed) >= records
-		return l.InUse || !isForRecords
-	})
+	return slices.DeleteFunc(lookupsIn(h), func(l *Lookups) bool { return l.InUse || !l.areForRecords() })
 }
 
 // StoresInUse returns those that are not empty in a run.
 func StoresInUse(h *model.History) (stores []Store) {
-	all, _ := lookupsIn(h)
-	for _, l := range all {
+	for _, l := range lookupsIn(h) {
 		if l.InUse {
 			stores = append(stores, l.Store)
 		}
@@ -60,15 +56,11 @@ func StoresInUse(h *model.History) (stores []Store) {
 	return stores
 }
 
-// lookupsIn returns the stores of a run in the order of their first calls, and how many records the program has got.
-func lookupsIn(h *model.History) (all []*Lookups, records int) {
-	byStore, delivered := make(map[Store]*Lookups), make(map[string]bool)
+// lookupsIn returns the stores of a run in the order of their first calls.
+func lookupsIn(h *model.History) (all []*Lookups) {
+	byStore, hasInput := make(map[Store]*Lookups), false
 	for e := range ofProgram(h) {
-		if e.Delivers() || e.OfHTTPRequest() {
-			for _, id := range e.RecordIDs() {
-				delivered[id] = true
-			}
-		}
+		hasInput = hasInput || (e.Delivers() || e.OfHTTPRequest()) && len(e.RecordIDs()) > 0
 		a, isAccess := accessOf(h, e)
 		if !isAccess {
 			continue
@@ -83,11 +75,22 @@ func lookupsIn(h *model.History) (all []*Lookups, records int) {
 			continue
 		}
 		l.Missed = append(l.Missed, a.keys...)
-		l.beforeInput = l.beforeInput || len(delivered) == 0
+		l.beforeInput = l.beforeInput || !hasInput
 		l.hasID = l.hasID || a.hasID
 		l.missed[a.keys[0]] = true
 	}
-	return all, len(delivered)
+	return all
+}
+
+func (l *Lookups) areForRecords() bool { return l.hasID || len(l.Missed) > 0 && !l.beforeInput }
+
+// HowToFill says how a user gives the store its data. It follows the name of the option that takes the folder or the file.
+func (l *Lookups) HowToFill() string {
+	if l.IsBucket {
+		return fmt.Sprintf("The program asks for %q first. Put such a file into the subfolder %s, with the mark of its sample, such as {id}, "+
+			"for the ID in its name", model.Printable(l.Missed[0]), model.Printable(l.Name))
+	}
+	return "The file runs for each record, as in `insert into orders (id) values ('{id}');`. Rows for all records go into the schema"
 }
 
 // addHit takes a call that has found or written something. A bucket may also hold the results under other keys, and one object with settings.

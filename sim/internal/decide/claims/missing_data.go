@@ -37,12 +37,10 @@ func EmptyStoreQuestion(store *baselineerrors.Lookups) props.Question {
 		Seen: fmt.Sprintf("it finds nothing there in %s, so its code for that data never runs", fit.Count(len(store.Missed), "lookup")),
 		Yes:  []props.Correction{{FirstRows: "rows.sql"}}, No: []props.Correction{{Without: EmptyRisk + store.ShortName()}},
 		About: []props.Kind{props.KindLost, props.KindDuplicate},
-		Hint:  "That file runs for each record, as in `insert into orders (id) values ('{id}');`. Rows for all records go into the schema.",
+		Hint:  store.HowToFill() + ".",
 	}
 	if store.IsBucket {
 		q.Yes = []props.Correction{{Objects: "objects"}}
-		q.Hint = fmt.Sprintf("It asks for %q first. Put such a file into objects/%s, with the mark of its sample, such as {id}, for the ID in its name.",
-			model.Printable(store.Missed[0]), model.Printable(store.Name))
 	}
 	return q
 }
@@ -59,8 +57,8 @@ func missingDataRisk(q props.Question) string {
 func ruleMayAnswer(q props.Question) bool { return missingDataRisk(q) == "" }
 
 // filledIn returns the risks of the open questions whose topic or store the program has filled in a run.
-func (b Behaviour) filledIn(h *model.History) (risks []string) {
-	for _, q := range b.FirstQuestions {
+func (t *Tally) filledIn(h *model.History) (risks []string) {
+	for _, q := range t.Seen.withoutFilled(slices.Clone(t.Behaviour.FirstQuestions)) {
 		risk := missingDataRisk(q)
 		isAsked := func(store baselineerrors.Store) bool { return EmptyRisk+store.ShortName() == risk }
 		topic, isTopic := strings.CutPrefix(risk, TopicRisk)

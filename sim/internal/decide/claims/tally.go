@@ -119,7 +119,7 @@ func (t *Tally) Add(h *model.History) {
 		Faulty:    otherSinks(review.Sinks, t.Behaviour.Holdings),
 		Questions: slices.Concat(review.Questions, t.Behaviour.Unwritten(h)),
 		Topics:    t.Behaviour.topicsIn(review.Records),
-		Filled:    t.Behaviour.filledIn(h),
+		Filled:    t.filledIn(h),
 	})
 	t.Seen.Hops.add(t.Behaviour.hopsIn(h))
 	t.Seen.Poison.add(t.Behaviour.poisonIn(h))

@@ -56,10 +56,9 @@ func (h Hop) questionsOfEmptyStores(b claims.Behaviour) (all []props.Question) {
 
 func howToFill(store *baselineerrors.Lookups) message.Words {
 	if store.IsBucket {
-		return message.Wordsf("It asks for %q first. Put such a file into FOLDER/BUCKET, with the mark of its sample, such as {id}, for the "+
-			"ID in its name. Then name the folder in %s", model.Printable(store.Missed[0]), message.ObjectsField)
+		return message.Wordsf("Name a folder in %s. %s", message.ObjectsField, store.HowToFill())
 	}
-	return message.Wordsf("Write a statement such as `insert into orders (id) values ('{id}');` into a file, and name that in %s", message.FirstRowsField)
+	return message.Wordsf("Name an SQL file in %s. %s", message.FirstRowsField, store.HowToFill())
 }
 
 // lacksParentRow reports whether a foreign key has refused a write, in PostgreSQL or in MySQL.

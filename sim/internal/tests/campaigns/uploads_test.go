@@ -93,6 +93,12 @@ func TestEmptyBucketIsAQuestion(t *testing.T) {
 		}
 	}
 	silent := movesUpload(func(string) {}, false)
+	forOneCustomer := func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
+		if string(r.Key) != "key-1" {
+			return nil
+		}
+		return gets(func(*kgo.Record) string { return "staged/customer-1.json" })(ctx, c, r)
+	}
 	for name, c := range map[string]struct {
 		looks   work
 		records int
@@ -102,6 +108,7 @@ func TestEmptyBucketIsAQuestion(t *testing.T) {
 		"for each ID":                {silent, 8, nil, true},
 		"for two records":            {silent, 2, nil, true},
 		"for one name each time":     {gets(func(*kgo.Record) string { return "staged/customer-7.json" }), 8, nil, true},
+		"for some records only":      {forOneCustomer, 8, nil, true},
 		"with the risk accepted":     {silent, 8, []string{"empty:staged"}, false},
 		"for a mark that it creates": {marksOnce, 8, nil, false},
 	} {
