@@ -29,6 +29,9 @@ func TestSchemaFiles(t *testing.T) {
 		{"a.json", `{"$schema":"http://a/b","properties":{"schema":{}}}`, `{"id":"1"}`, "map[id:1]"},
 		{"a.proto", `syntax = "proto3";` + all + "message A { google.type.Money sum = 1; google.type.DayOfWeek day = 2; }",
 			`{"sum":{"currencyCode":"EUR","units":3},"day":7}`, "map[day:SUNDAY sum:map[currency_code:EUR nanos:0 units:3]]"},
+		{"a.proto", `syntax = "proto3"; package shop; message Made { Item Item = 1; Size Size = 2; map<string, Item> Parts = 3; }
+			message Item { string ID = 1; } enum Size { S = 0; L = 1; }`,
+			`{"Item":{"ID":"a"},"Size":"L","Parts":{"b":{"ID":"c"}}}`, "map[Item:map[ID:a] Parts:map[b:map[ID:c]] Size:L]"},
 	} {
 		path := filepath.Join(t.TempDir(), c.file)
 		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {

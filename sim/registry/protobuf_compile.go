@@ -46,8 +46,8 @@ func (c *protobufCodec) link(p part, all []part, files *protoregistry.Files) err
 		}
 	}
 	keepKnownImports(parsed, files)
-	if c.file, err = (protodesc.FileOptions{AllowUnresolvable: true}).New(parsed, files); err == nil {
-		c.guessed = append(c.guessed, unknownAsBytes(parsed.MessageType, c.file.Messages())...)
+	if c.file, err = (protodesc.FileOptions{AllowUnresolvable: true}).New(withoutShadows(parsed), files); err == nil {
+		c.guessed = append(c.guessed, setTypes(parsed.MessageType, c.file.Messages())...)
 		c.file, err = protodesc.NewFile(parsed, files)
 	}
 	if err == nil {
@@ -107,17 +107,55 @@ func keepKnownImports(file *descriptorpb.FileDescriptorProto, files *protoregist
 	}
 }
 
-// unknownAsBytes changes the fields whose types were not found, and returns the names of these types.
-func unknownAsBytes(messages []*descriptorpb.DescriptorProto, linked protoreflect.MessageDescriptors) (names []string) {
-	for i, m := range messages {
-		for k, field := range m.Field {
-			f := linked.Get(i).Fields().Get(k)
-			if f.Message() != nil && f.Message().IsPlaceholder() || f.Enum() != nil && f.Enum().IsPlaceholder() {
-				names = append(names, field.GetTypeName())
-				field.Type, field.TypeName, field.Options = descriptorpb.FieldDescriptorProto_TYPE_BYTES.Enum(), nil, nil
+// withoutShadows returns a copy in which no field has the name of a type that its message uses, as in "Product Product = 1". protoc
+// looks only for types there, but package protodesc would find the field.
+func withoutShadows(file *descriptorpb.FileDescriptorProto) *descriptorpb.FileDescriptorProto {
+	file = proto.CloneOf(file)
+	for _, m := range withNested(file.MessageType) {
+		types := make(map[string]bool)
+		for _, inner := range withNested([]*descriptorpb.DescriptorProto{m}) {
+			for _, field := range inner.Field {
+				types[field.GetTypeName()] = true
 			}
 		}
-		names = append(names, unknownAsBytes(m.NestedType, linked.Get(i).Messages())...)
+		for _, field := range m.Field {
+			if types[field.GetName()] {
+				field.Name = new(field.GetName() + "_")
+			}
+		}
 	}
-	return names
+	return file
+}
+
+func withNested(messages []*descriptorpb.DescriptorProto) (all []*descriptorpb.DescriptorProto) {
+	for _, m := range messages {
+		all = append(append(all, m), withNested(m.NestedType)...)
+	}
+	return all
+}
+
+// setTypes gives each field the full name of its type. If that was not found, the field gets bytes. It returns the names of those types.
+func setTypes(messages []*descriptorpb.DescriptorProto, linked protoreflect.MessageDescriptors) (unknown []string) {
+	for i, m := range messages {
+		for k, field := range m.Field {
+			switch named := namedTypeOf(linked.Get(i).Fields().Get(k)); {
+			case named == nil:
+			case named.IsPlaceholder():
+				unknown = append(unknown, field.GetTypeName())
+				field.Type, field.TypeName, field.Options = descriptorpb.FieldDescriptorProto_TYPE_BYTES.Enum(), nil, nil
+			default:
+				field.TypeName = new("." + string(named.FullName()))
+			}
+		}
+		unknown = append(unknown, setTypes(m.NestedType, linked.Get(i).Messages())...)
+	}
+	return unknown
+}
+
+// namedTypeOf returns the message or the enum of a field, or nil.
+func namedTypeOf(f protoreflect.FieldDescriptor) protoreflect.Descriptor {
+	if f.Message() != nil {
+		return f.Message()
+	}
+	return f.Enum()
 }
