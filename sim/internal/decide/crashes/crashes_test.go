@@ -114,19 +114,34 @@ func TestPartners(t *testing.T) {
 		"fetch partner commit settled insert":        "early",
 		"fetch commit insert":                        "sure",
 	} {
-		r := crashes.Reader{Delivery: props.Delivery{Topic: "in", Reads: []string{"paid"}, Joins: []string{"paid"}}, Procs: []string{"p/0"}}
-		got := ""
-		for _, s := range r.Read(history(script), nil).Spans {
-			if s.Sure {
-				got = "sure"
-			} else if s.State.Early && got == "" {
-				got = "early"
-			}
-		}
-		if got != want {
+		if got := earlyCommitIn(script, false); got != want {
 			t.Errorf("%s: got %q, want %q", script, got, want)
 		}
 	}
+}
+
+// TestEventsInTwoTopics has an entity whose second event is handled first.
+func TestEventsInTwoTopics(t *testing.T) {
+	for script, want := range map[string]string{
+		"fetch partner insert settled insert commit": "early",
+		"fetch commit insert":                        "sure",
+	} {
+		if got := earlyCommitIn(script, true); got != want {
+			t.Errorf("%s: got %q, want %q", script, got, want)
+		}
+	}
+}
+
+func earlyCommitIn(script string, entities bool) (got string) {
+	d := props.Delivery{Topic: "in", Reads: []string{"paid"}, Joins: []string{"paid"}, Entities: entities}
+	for _, s := range (&crashes.Reader{Delivery: d, Procs: []string{"p/0"}}).Read(history(script), nil).Spans {
+		if s.Sure {
+			got = "sure"
+		} else if s.State.Early && got == "" {
+			got = "early"
+		}
+	}
+	return got
 }
 
 // TestTwoThreads has a consumer with a sum, and a relay whose "mark" changes the row of a without its ID.

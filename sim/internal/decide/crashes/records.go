@@ -15,6 +15,7 @@ type record struct {
 	topic       string    // from which it was fetched, or ""
 	stream      string    // see State.Topic
 	partners    []*record // see topics.go
+	guessed     bool      // its writes may be for a record of another topic
 	offset      int64
 	holder      *process
 	sinks       []*sink // by name

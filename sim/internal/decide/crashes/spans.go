@@ -51,7 +51,7 @@ func (rs *records) spans(last int64, lost map[string]bool) (all []Span) {
 			}
 			s.lost = s.Committed && lacks && s.from >= r.needs
 			if s.Early = s.lost || s.Committed && s.from < r.needs; s.from < s.to {
-				sure := s.Committed && s.from < r.surely && r.partners == nil
+				sure := s.Committed && s.from < r.surely && !r.guessed
 				all = append(all, Span{Target: Target{State: s.State}, By: s.holder.Incarnation, From: s.from, To: s.to, ID: r.id, Before: before, Sure: sure, Lost: s.lost})
 			}
 			before = s.State

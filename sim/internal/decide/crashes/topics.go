@@ -6,7 +6,7 @@ import (
 )
 
 // Partners are records with one ID in several topics, such as an order and its payment. No ID shows for which of them a write is, so
-// that is a guess, and an early commit is never sure.
+// that is a guess, and an early commit is never sure. The same is true for the events of an entity that come from several topics.
 
 // addFetched adds a record of a topic. If that is one for retries, the record stays in the stream that it has come from.
 func (rs *records) addFetched(p *process, id, topic string) *record {
@@ -18,7 +18,10 @@ func (rs *records) addFetched(p *process, id, topic string) *record {
 	}
 	for _, other := range earlier {
 		r.stream = cmp.Or(r.stream, other.stream)
-		if isJoin := slices.Contains(d.Joins, topic) || slices.Contains(d.Joins, other.topic); isJoin && !d.Entities {
+		if !slices.Contains(d.Joins, topic) && !slices.Contains(d.Joins, other.topic) {
+			continue
+		}
+		if r.guessed, other.guessed = true, true; !d.Entities {
 			r.partners, other.partners = append(r.partners, other), append(other.partners, r)
 		}
 	}
