@@ -218,14 +218,17 @@ func leftOut(lines []Line) Line {
 // LongestName is how many letters of a name a [Story.Brief] keeps.
 const LongestName = 36
 
-// Brief returns a copy of the story with about so many lines, with short names, and without those of its entity. The marked ones and the log stay,
-// unless the number is 0: then only the first three marked lines do. The story may be nil.
+// Brief returns a copy of the story with about so many lines, and with short names. The marked ones and the log stay, unless the number is 0:
+// then only the first three marked lines do. Those of its entity stay only if no cause replaces them. The story may be nil.
 func (s *Story) Brief(lines int) *Story {
 	if s == nil {
 		return nil
 	}
 	brief := *s
-	if brief.Entity, brief.Lines = nil, shorten(s.Lines, nil, lines); lines == 0 {
+	if s.Cause != nil || len(s.Entity) > lines {
+		brief.Entity = nil
+	}
+	if brief.Lines = shorten(s.Lines, nil, lines); lines == 0 {
 		const most = 3
 		marked := 0
 		brief.Lines = slices.DeleteFunc(slices.Clone(s.Lines), func(l Line) bool {

@@ -43,7 +43,11 @@ func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story 
 		return t.here(step) && step.Kind.Boundary() && step.Role != trace.Delivery
 	})
 	setting := s.Cause != nil && slices.Contains(causesInSettings, s.Cause.Name)
-	if step := cmp.Or(decisive.First(), c.Done()); step != nil && step.Kind.Boundary() && !setting {
+	step := decisive.First()
+	if mayBeAnotherEvent := s.Cause == nil && s.Entity != nil && c.Is(props.KindStuck); !mayBeAnotherEvent {
+		step = cmp.Or(step, c.Done())
+	}
+	if step != nil && step.Kind.Boundary() && !setting {
 		s.Decisive = step.Seq
 	}
 	if write := t.shows.Where(func(step *trace.Step) bool { return !t.here(step) && step.Role == trace.Write }).First(); write != nil && !setting {

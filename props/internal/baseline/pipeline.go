@@ -66,10 +66,13 @@ func (p *Pipeline) called(sink string) string {
 
 // Connect finds what some programs read and write, in a run without faults.
 func Connect(run *Run, hops []Hop) *Pipeline {
-	p := &Pipeline{Hops: hops, Steps: steps(run)}
+	p, inputs := &Pipeline{Hops: hops, Steps: steps(run)}, run.Topics()
+	if run.Entities {
+		inputs = append(inputs, run.Joins...)
+	}
 	reads := func(hop, sink string) {
 		i := slices.IndexFunc(p.Hops, func(h Hop) bool { return h.Name == hop })
-		isInput := sink == run.Source() || slices.Contains(run.Topics(), strings.TrimPrefix(sink, "topic "))
+		isInput := sink == run.Source() || slices.Contains(inputs, strings.TrimPrefix(sink, "topic "))
 		if i >= 0 && !slices.Contains(p.Hops[i].Reads, sink) && (isInput || list.Without(p.Writers(sink), []string{hop}) != nil) {
 			p.Hops[i].Reads = append(p.Hops[i].Reads, sink)
 		}

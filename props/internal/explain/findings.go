@@ -36,8 +36,10 @@ func Stuck(run *baseline.Run) []Finding {
 		case run.Rest <= 0:
 			f = finding([]int64{b.Record.Seq}, "%s still waited in topic %s", b.Record, b.Record.Waits).of(b.Record.Position).in("topic " + b.Record.Waits)
 		case b.Record != nil:
-			f.Witness += fmt.Sprintf(": %s has %s", b.Record, has(run, b.Record.Lacks))
-			f.About = aboutDiff(run, b.Record.Position, b.Record.Lacks)
+			event, which := lackingEvent(b.Record)
+			event = cmp.Or(event, b.Record.Record)
+			f.Witness += fmt.Sprintf(": %s has %s%s", event, has(run, b.Record.Lacks), which)
+			f.About = aboutDiff(run, event.Position, b.Record.Lacks)
 		case run.Request != "":
 			f.Witness += ": it had taken " + Plural(b.Taken, "request")
 		}

@@ -113,16 +113,15 @@ func SubjectOf(v *verdict) Subject {
 	if s.lacks = has(v.Run, v.Lacks); v.Lacks.Removed != nil {
 		s.Overwritten = v.Lacks.Removed.Until
 	}
-	switch n := len(v.Events); {
+	switch {
 	case v.Withheld != nil, !v.Lost && !v.Partial:
 	case v.Run.Staged(v.Record):
 		s.nameRequest(v)
-	case n > 1 && v.FirstLackingEvent(v.Lacks.Sinks) == n:
-		s.lacks += fmt.Sprintf(" (for all %d events of its entity)", n)
-	case n > 1:
-		event := v.Event(v.FirstLackingEvent(v.Lacks.Sinks))
-		s.Position, s.seq, s.lacks = event.Position, event.Seq, s.lacks+" "+whichEvent(v.Record, event)
-		s.about.Records[0] = event.Position
+	case len(v.Events) > 1:
+		event, which := lackingEvent(v)
+		if s.lacks += which; event != nil {
+			s.Position, s.seq, s.about.Records[0] = event.Position, event.Seq, event.Position
+		}
 	}
 	if state := v.Run.Parked(v.Record); v.Lost && state != "" && !v.Rejected() {
 		if s.Parked = state; v.Run.Sink(state).Rows != nil { // its row only seems to be missing
@@ -132,6 +131,18 @@ func SubjectOf(v *verdict) Subject {
 		s.about.Sinks = append(s.about.Sinks, state)
 	}
 	return s
+}
+
+// lackingEvent returns the first event of an entity whose effect is missing, or nil if that is not known. which follows "has no effect".
+func lackingEvent(v *excuse.Verdict) (event *observe.Record, which string) {
+	switch first := v.FirstLackingEvent(v.Lacks.Sinks); {
+	case len(v.Events) <= 1:
+		return nil, ""
+	case first == len(v.Events):
+		return nil, fmt.Sprintf(" (for all %d events of its entity)", first)
+	default:
+		return v.Event(first), " " + whichEvent(v.Record, v.Event(first))
+	}
 }
 
 func whichEvent(entity, event *observe.Record) string {

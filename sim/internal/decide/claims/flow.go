@@ -25,6 +25,9 @@ func (t *Tally) Flow(breakers map[string]schedule.Schedule, incomplete bool) *co
 	for _, s := range t.Behaviour.Streams {
 		f.Whole.Reads = append(f.Whole.Reads, "topic "+s.Topic)
 	}
+	for _, topic := range t.Behaviour.Joins {
+		f.Whole.Reads = append(f.Whole.Reads, "topic "+topic)
+	}
 	for _, s := range p.Steps {
 		if !p.Link(s.Sink) && t.Behaviour.HasSink(func(h props.Holding) bool { return h.Name == s.Sink && IsJudged(h) }) {
 			f.Whole.Writes = collection.Including(f.Whole.Writes, s.Sink)

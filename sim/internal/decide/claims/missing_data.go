@@ -27,6 +27,7 @@ func TopicQuestion(topic string) props.Question {
 		Seen: "the program reads " + model.Printable(topic) + ", which gets no records",
 		Yes:  []props.Correction{{Input: topic}}, No: []props.Correction{{Without: TopicRisk + topic}},
 		About: []props.Kind{props.KindLost, props.KindDuplicate},
+		Hint:  "Each line of that file is a record, as JSON. Records about one thing need the same ID in all topics.",
 	}
 }
 

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -59,12 +60,14 @@ func readRequest(fl *pflag.FlagSet, t *exec.Program) error {
 
 // takes says what the input of a program is, after its name.
 func takes(t *exec.Program) string {
-	switch d := t.DiscoveredHop(); {
+	d := t.DiscoveredHop()
+	topics := strings.Join(slices.Concat(d.Topics(), d.Joins), ", ")
+	switch {
 	case d.Request != "":
 		return "takes " + d.Request
 	case d.Rest > 0:
-		return "reads " + strings.Join(d.Topics(), ", ")
+		return "reads " + topics
 	default:
-		return "reads " + strings.Join(d.Topics(), ", ") + " as group " + d.GroupNames()
+		return "reads " + topics + " as group " + d.GroupNames()
 	}
 }
