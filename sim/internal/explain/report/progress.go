@@ -14,15 +14,19 @@ const LogEvery = 30 * time.Second
 // Progress says how far a test is.
 type Progress struct {
 	Phase string
-	// Took is the time so far. Left is 0 if it is not known.
+	// Took is the time so far. Left is 0 if it is not known, and negative if the test takes longer than expected.
 	Took, Left time.Duration
 }
 
 // String returns such as "[#####---------------] 40s, about 2m left: testing faults".
 func (p Progress) String() string {
 	const width = 20
-	if p.Left <= 0 {
-		return fmt.Sprintf("[%s] %s: %s", strings.Repeat("-", width), fit.Duration(p.Took.Round(time.Second)), p.Phase)
+	took := fit.Duration(p.Took.Round(time.Second))
+	switch {
+	case p.Left == 0:
+		return fmt.Sprintf("[%s] %s: %s", strings.Repeat("-", width), took, p.Phase)
+	case p.Left < 0:
+		return fmt.Sprintf("[%s-] %s, longer than expected: %s", strings.Repeat("#", width-1), took, p.Phase)
 	}
 	done := int(width * p.Took / (p.Took + p.Left))
 	step := 5 * time.Second // an estimate does not have more digits
@@ -34,6 +38,6 @@ func (p Progress) String() string {
 	case p.Left < 15*time.Second:
 		step = time.Second
 	}
-	took, left := fit.Duration(p.Took.Round(time.Second)), fit.Duration(max(p.Left, time.Second).Round(step))
+	left := fit.Duration(max(p.Left, time.Second).Round(step))
 	return fmt.Sprintf("[%s%s] %s, about %s left: %s", strings.Repeat("#", done), strings.Repeat("-", width-done), took, left, p.Phase)
 }

@@ -74,9 +74,10 @@ func TestAFailureFits(t *testing.T) {
 
 func TestProgress(t *testing.T) {
 	for want, p := range map[string]Progress{
-		"[--------------------] 3s: starting":                    {"starting", 3 * time.Second, 0},
-		"[#####---------------] 40s, about 2m left: testing":     {"testing", 40 * time.Second, 118 * time.Second},
-		"[###################-] 1m40s, about 1s left: finishing": {"finishing", 100 * time.Second, time.Millisecond},
+		"[###################-] 4m, longer than expected: run 55": {Phase: "run 55", Took: 4 * time.Minute, Left: -time.Minute},
+		"[--------------------] 3s: starting":                     {"starting", 3 * time.Second, 0},
+		"[#####---------------] 40s, about 2m left: testing":      {"testing", 40 * time.Second, 118 * time.Second},
+		"[###################-] 1m40s, about 1s left: finishing":  {"finishing", 100 * time.Second, time.Millisecond},
 	} {
 		if got := p.String(); got != want {
 			t.Errorf("%q, want %q", got, want)

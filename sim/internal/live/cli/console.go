@@ -128,7 +128,7 @@ func (c *console) draw() {
 	}
 	so, waits := report.Progress{Phase: c.phase, Took: clock.RealSince(c.began)}, c.waits()
 	if !c.end.IsZero() {
-		so.Left = max(c.end.Sub(clock.Real()), time.Second)
+		so.Left = c.end.Sub(clock.Real())
 	} else if waits != "" && strings.HasPrefix(c.phase, firstRuns) { // later, many runs wait for many things
 		so.Phase += ", waiting for " + waits
 	}
