@@ -35,7 +35,9 @@ const (
 		`sun\.net\.www\.http\.HttpClient\.parseHTTP|okhttp3\.\S*RealCall\..*|org\.apache\.(http|hc)\.\S*\.execute`
 	// These write objects in threads of Rust or C++.
 	lakes = `(deltalake|pyiceberg|pyarrow)\..*`
-	sends = `(pymysql|MySQLdb|mysql\.connector)\..*|pymongo\.(\w+\.)?collection\..*|` +
+	// boto3's upload_file and copy wait here for a pool of threads.
+	transfers = `s3transfer\.futures\.result`
+	sends     = `(pymysql|MySQLdb|mysql\.connector)\..*|pymongo\.(\w+\.)?collection\..*|` +
 		`(com\.mysql\.cj|org\.mariadb)\.jdbc\.\S*\.(execute\w*|commit)|com\.mongodb\.client\..*`
 )
 
@@ -67,14 +69,14 @@ const (
 var (
 	transaction = anyOf(transacts, goTransacts, nodeClient+`(commit|abort|sendOffsets)`)
 	request     = anyOf(requests, goRequests, nodeRequests)
-	store       = anyOf(requests, lakes, goRequests, nodeRequests)
+	store       = anyOf(requests, lakes, transfers, goRequests, nodeRequests)
 
 	waits = map[string]functions{
 		"Produce":      anyOf(produces, goProduces, goTransacts, nodeClient+`send(Batch)?`),
 		"OffsetCommit": anyOf(commits, goCommits, nodeClient+`commit(Offsets\w*)?`), "EndTxn": transaction, "TxnOffsetCommit": transaction,
 		model.SQL: anyOf(queries, sends, goQueries, nodeQueries), model.Mongo: anyOf(sends, goMongo, nodeMongo),
 		model.Redis: anyOf(commands, goCommands, nodeCommands), "send": anyOf(sends),
-		model.HTTP: request, "catalog-commit": request, "put": store, "putif": store, "delete": store,
+		model.HTTP: request, "catalog-commit": request, "get": store, "put": store, "putif": store, "delete": store,
 	}
 )
 
@@ -96,6 +98,8 @@ var (
 		`kafkajs:autoCommitOffsets\w*`)
 	// These goroutines exist only if the client commits by a timer.
 	commitTimer = anyOf(franz+`\(\*groupConsumer\)\.loopCommit`, kafkaGo+`\(\*Reader\)\.commitLoopInterval`)
+	// These threads work for one that waits in transfers.
+	transferPool = anyOf(`s3transfer\.tasks\..*`)
 	// See node.js for this one.
 	notAwaited = anyOf(`not awaited`)
 	// See sitecustomize.py for these three.

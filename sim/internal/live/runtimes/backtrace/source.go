@@ -56,7 +56,7 @@ func sourceOf(op string, threads []thread) string {
 	if op != "OffsetCommit" {
 		threads = slices.DeleteFunc(slices.Clone(threads), func(t thread) bool { return t.has(hasReturned) })
 	}
-	waiting := slices.DeleteFunc(slices.Clone(threads), func(t thread) bool { return !t.waits(op) })
+	waiting := slices.DeleteFunc(slices.Clone(threads), func(t thread) bool { return !t.waits(op) || t.has(transferPool) })
 	if len(waiting) == 0 {
 		if inBackground(op, threads) {
 			return model.Background

@@ -25,6 +25,7 @@ func TestSourceOf(t *testing.T) {
 		{"sql-commit", "psycopg.connection.wait a:1; psycopg.connection.wait", ""},
 		{"sql-commit", "? a:1", ""},
 		{model.HTTP, "net/http.(*persistConn).roundTrip net/http.(*Transport).RoundTrip elastic.Perform a:1", "a:1"},
+		{"get", "http.client.getresponse s3transfer.tasks._execute_main; s3transfer.futures.result a:1", "a:1"},
 		{"Produce", "cimpl.Producer.flush a:1; cimpl.Consumer.poll a:2", "a:1"},
 		{"Produce", "cimpl.Consumer.poll a:2", model.Background},
 		{model.HTTP, poll + "A:1", model.Background},
