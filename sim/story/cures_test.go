@@ -52,6 +52,7 @@ var mistakes = []mistake{
 	{"weighs", cause.NotIdempotent, weighs, []string{"as a unique key in the same transaction"}, "at the end: grams="},
 	{"sweeps", cause.ShortMemory, sweeps, []string{"longer than the retention"}, "killed, and down for 10m"},
 	{"inserts", cause.NotIdempotent, inserts, []string{"skip a known ID (PostgreSQL: ON CONFLICT DO NOTHING;"}, "error 23505"},
+	{"insertsAndSends", cause.NotIdempotent, insertsAndSends, []string{"make the other writes of the record all the same"}, "error 23505"},
 	{"charges", cause.NotIdempotent, charges, []string{"idempotency key"}, "delivered again"},
 	{"copies", cause.NotIdempotent, copies, []string{"a Kafka transaction"}, "delivered again"},
 	{"weightless", cause.Poison, weightless, []string{"dead-letter topic"}, "more steps like these"},

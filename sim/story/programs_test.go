@@ -215,6 +215,17 @@ func inserts(cure string) sim.Hop {
 	return storing(func(j job) { j.sql("insert into parcels values ($1, $2)", j.ID, j.Grams) })
 }
 
+func insertsAndSends(cure string) sim.Hop {
+	return storing(func(j job) {
+		if cure == uncured {
+			j.sql("insert into parcels values ($1, $2)", j.ID, j.Grams)
+		} else {
+			j.store()
+		}
+		j.label()
+	})
+}
+
 func charges(cure string) sim.Hop {
 	if cure != uncured {
 		return claiming(sim.ExactlyOnce, posting(func(j job) { j.post(j.ID) }))

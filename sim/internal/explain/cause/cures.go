@@ -71,6 +71,13 @@ var curesForRepeat = choices{
 		"Do not send its records again."},
 }
 
+var curesForKnownKey = choices{
+	{lacksFurtherWrite, "Take the error for a known key as a success (PostgreSQL: ON CONFLICT DO NOTHING; MySQL: catch the error 1062). " +
+		"Then make the other writes of the record all the same, because its first try has not reached them."},
+}
+
+func lacksFurtherWrite(c *failure) *evidence { return holdsIf(len(c.Missing()) > 0) }
+
 var curesForHandover = choices{
 	{allOf(not(hasFaults), hasSeveralMembersInOneProcess), "Give the consumers of different topics different groups. In one group, each " +
 		"of them causes a rebalance for the others." + killStillRepeats},

@@ -146,7 +146,7 @@ var rules = []rule{
 	},
 	{cause: ShortMemory, needs: facts{anyOf(isDuplicate, isWrongStateWithoutLoss), shortMemory}},
 	{cause: NameFromClock, needs: facts{isDuplicate, namedByClock}, cures: curesForClockName},
-	{cause: NotIdempotent, needs: facts{isStuck, refusedAsKnownEachTime}},
+	{cause: NotIdempotent, needs: facts{isStuck, refusedAsKnownEachTime}, cures: curesForKnownKey},
 	{
 		cause: NotIdempotent, needs: facts{anyOf(breaks(props.KindDuplicate, props.KindResent), isWrongStateWithoutLoss), takesEffectAgain},
 		details: facts{reasonIsShown, takesSuccessForFailure, idempotencyKeyChanges}, cures: curesForRepeat,

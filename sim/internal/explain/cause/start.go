@@ -7,13 +7,18 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/trace"
 )
 
 // The facts of this file show programs that lose a record when a process starts.
 
 func startsAtEnd(c *failure) *evidence {
-	if done := c.Done(); len(c.Missing()) == 0 || done != nil && len(c.Steps.In(trace.Delivery).Where(done.With)) > 0 {
+	done, shows := c.Done(), c.Missing()
+	if len(shows) == 0 && done == nil && c.Is(props.KindStuck) { // the killed process has written it, and no other one will commit it
+		shows = c.Steps.In(trace.Delivery)
+	}
+	if len(shows) == 0 || done != nil && len(c.Steps.In(trace.Delivery).Where(done.With)) > 0 {
 		return nil
 	}
 	if log := c.Run.Audit.Log(c.Topic, c.Partition); log == nil || log.Start > c.Offset { // retention may have removed the record
@@ -33,7 +38,7 @@ func startsAtEnd(c *failure) *evidence {
 			delete(uncommitted, e.Incarnation())
 			mayKeepOwnOffsets := c.Run.Hop.Rest > 0 && e.Parts[i].Offset != listed[e.Incarnation()]
 			if e.Parts[i].Offset > c.Offset && !mayKeepOwnOffsets {
-				return shownBy(c.Missing()[:1], "The group has no committed offset yet. So %s begins at offset %d, behind this record.", e.Proc, e.Parts[i].Offset)
+				return shownBy(shows[:1], "The group has no committed offset yet. So %s begins at offset %d, behind this record.", e.Proc, e.Parts[i].Offset)
 			}
 		}
 	}
