@@ -1,6 +1,10 @@
 package faultplan
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
 
 // The core of a plan gives each kind of write a kill and a refusal. Most mistakes need no more than that. It runs first, and no limit
 // of a campaign cuts it short.
@@ -11,6 +15,8 @@ func (p *Plan) isCore(r *recipe, from *Trial, at *row, turn int, s *step) bool {
 	switch {
 	case r.faults == refusedAgain: // frameworks drop a record after their last retry
 		return at.class == writes && from.depth == 1 && from.isCore()
+	case r.input == schedule.NewGroup: // only a program that may start at the end has that input
+		return true
 	case from.depth+turn+at.planned[turn] > 0 || at.class == reads || onlySetsUp:
 		return false
 	}

@@ -31,6 +31,16 @@ func (t *Trial) Way() Way {
 	return Way{t.input(), append(slices.Clone(t.via), t.goals[0].cell())}
 }
 
+// InOutage returns the way to the outage of the server at which this one ends with a refusal. ok is false for any other way.
+func (w Way) InOutage() (_ Way, ok bool) {
+	last := len(w.Cells) - 1
+	if last < 0 || w.Cells[last].Fault != refused {
+		return w, false
+	}
+	w.Cells = append(slices.Clone(w.Cells[:last]), Cell{w.Cells[last].Row, down})
+	return w, true
+}
+
 // input returns that of the run without faults from which a trial descends. A goal may have another one.
 func (t *Trial) input() string {
 	if t.kills != nil {

@@ -55,7 +55,7 @@ type Campaign struct {
 	Shard shard.Shard
 	// Saved are played first. In a simulation, [Search] follows for each that holds with another digest than it records.
 	Saved []Saved
-	// First are tried before the table, but not with For or Shard. If they hold, they change nothing.
+	// First are tried before the table, but not with Shard. If they hold, they only take time.
 	First FailedCells
 	// Replay, if set, is played instead of all else.
 	Replay *Saved

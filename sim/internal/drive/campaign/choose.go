@@ -40,6 +40,7 @@ func chooseClearestSchedule(
 		f, _, err = useScheduleIfFailsTwice(p, f, s)
 	}
 	f = reproduceWithTransientErrors(p, f, baseline)
+	builder.report.addOutages(f.schedule)
 	builder.setFinalFinding(f) // an interrupted campaign also needs to know what everyday faults do
 	backlogIsWorthRuns := p.runner.Exact || !table.survivedBacklog && p.runner.ShrinkFor > 0
 	if backlogIsWorthRuns && canReplaceFaultsWithBacklog(f, p.allowedFaults()) {

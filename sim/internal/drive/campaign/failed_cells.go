@@ -5,15 +5,16 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"math"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/hopcheck/hopcheck/sim/internal/decide/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/verdict"
 	"github.com/hopcheck/hopcheck/sim/internal/util/fit"
 	"github.com/hopcheck/hopcheck/sim/internal/util/secret"
 	"github.com/hopcheck/hopcheck/sim/internal/util/whole"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // This file gives a quick answer to a user who is mending a bug. A campaign saves the cells of the table in which it has failed, and
@@ -58,9 +59,18 @@ func (r *Report) SaveFailedCells(dir string) error {
 // How many runs Campaign.First gets at most.
 const maxSimulatedCellRetries, maxRealCellRetries = 40, 12
 
-func (c Campaign) triesFailedCellsFirst() bool {
-	endsByTime := c.For > 0 || c.Schedules == math.MaxInt
-	return len(c.First) > 0 && !endsByTime && c.Shard.Of() <= 1
+func (c Campaign) triesFailedCellsFirst() bool { return len(c.First) > 0 && c.Shard.Of() <= 1 }
+
+// addOutages is for a failure whose refusal was replaced by an outage: a user who has seen that schedule expects it to run again.
+func (r *Report) addOutages(shown schedule.Schedule) {
+	if !slices.ContainsFunc(shown.Faults, func(f schedule.Fault) bool { return f.Action.Do == schedule.Down }) {
+		return
+	}
+	for _, way := range slices.Clone(r.FailedCells) {
+		if outage, ok := way.InOutage(); ok {
+			r.FailedCells = append(r.FailedCells, outage)
+		}
+	}
 }
 
 // retryFailedCells tries some cells in a plan of their own, and logs whether they hold now. If one fails, that plan becomes the
@@ -122,7 +132,7 @@ func (f *faultTableFiller) targetProperty() string {
 func describeRetriedCells(runs int, failsPostponed, incomplete bool) string {
 	switch {
 	case failsPostponed:
-		return "of the cells that failed last time, that of a failing leader or of a partial batch still fails. The whole table follows"
+		return "of the cells that failed last time, one whose cause is known still fails. The whole table follows"
 	case runs == 0:
 		return "the requests of the cells that failed last time have not come again. The whole table follows"
 	case incomplete:

@@ -88,9 +88,9 @@ func (f *Failure) RiskBesideCure() (name, why string) {
 	return name, why + "\n"
 }
 
-// Advice is the function [claims.Advice] for the first witness. No wait helps a batch that is not full.
+// Advice is the function [claims.Advice] for the first witness. No wait helps a failure with one of [knownCauses].
 func (f *Failure) Advice(paste func([]props.Correction) string) string {
-	if f.Schedule.Input == schedule.PartialBatch {
+	if knownCauses[f.Schedule.Input] != "" {
 		return ""
 	}
 	return claims.Advice(f.Broken[0], paste)

@@ -35,15 +35,17 @@ func problemsBesideFailure(f *Failure, table *faultTable, settings cover.Setting
 	case weakIndex >= 0 && !allowed.isAcceptedRisk(scenario.LeaderRisk) && !table.survivedWeakAcksLostWrite:
 		all = append(all, "likely: the producer has acks="+settings.Acks[weakIndex]+", so a write is lost if its leader fails. Set acks=all.")
 	}
-	if table.partialBatchFailure != nil && f.Schedule.Input != schedule.PartialBatch {
-		all = append(all, "seen: "+leavesLastRecords)
+	for _, other := range table.inputFailures {
+		if input := other.schedule.Input; input != f.Schedule.Input {
+			all = append(all, "seen: "+knownCauses[input])
+		}
 	}
 	if row := table.plan.CommittedFirst(); row != "" && !hasCause(cause.CommitsFirst, cause.NoWait, cause.NoFlush, cause.TooHigh) {
 		all = append(all, "likely: even without faults, a record is committed before "+row+", so a kill can lose it. Commit after the write.")
 	}
-	if slices.Contains(settings.Start, "end") && !allowed.isAcceptedRisk(schedule.NewGroup) && !hasCause(cause.StartsAtEnd, cause.NewGroup) {
-		all = append(all, "likely: a group without offsets starts at the end, so a kill before its first commit loses records. "+
-			"Set auto.offset.reset=earliest.")
+	isTold := table.hasFailedWith(schedule.NewGroup) || hasCause(cause.StartsAtEnd, cause.NewGroup)
+	if slices.Contains(settings.Start, "end") && !allowed.isAcceptedRisk(schedule.NewGroup) && !isTold {
+		all = append(all, "likely: "+skipsFirstRecords)
 	}
 	return all
 }

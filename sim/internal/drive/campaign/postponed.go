@@ -12,10 +12,15 @@ import (
 
 const leavesLastRecords = "The program flushes only by size, so it leaves its last records waiting. Flush by a timer too."
 
+const skipsFirstRecords = "A group without offsets starts at the end, so a kill before its first commit loses records. Set auto.offset.reset=earliest."
+
+// knownCauses explain the failure of a run with such input.
+var knownCauses = map[string]string{schedule.PartialBatch: leavesLastRecords, schedule.NewGroup: skipsFirstRecords}
+
 // isPostponed reports whether the failure of a run counts only if there is no other. It has one known cause, and would hide further
 // mistakes.
 func isPostponed(s schedule.Schedule, h *model.History) bool {
-	return s.Input == schedule.PartialBatch || weakAcks(h) != ""
+	return knownCauses[s.Input] != "" || weakAcks(h) != ""
 }
 
 // weakAcks returns the setting of a write that a failing leader has acknowledged in a run: "acks=1", "acks=0" or "".

@@ -23,8 +23,9 @@ type faultTable struct {
 	// refusalRecordChooser picks the records whose writes each get an error of their own.
 	refusalRecordChooser refusalRecordChooser
 	problems             problemList // empty without Campaign.KeepGoing
-	// weakAcksLoss is the first loss by acks=1 or acks=0, and partialBatchFailure the failure of a partial batch: see [isPostponed].
-	weakAcksLoss, partialBatchFailure *finding
+	// weakAcksLoss is the first loss by acks=1 or acks=0, and inputFailures are those with one of [knownCauses]: see [isPostponed].
+	weakAcksLoss  *finding
+	inputFailures []*finding
 	// survivedWeakAcksLostWrite says that the broker has lost a write with such acks in some run, but that no input record was lost.
 	survivedWeakAcksLostWrite bool
 	survivedBacklog           bool // in a run without faults
@@ -32,7 +33,11 @@ type faultTable struct {
 
 // postponedFinding returns the finding that counts if there is no other, or nil.
 func (t *faultTable) postponedFinding() *finding {
-	return cmp.Or(t.weakAcksLoss, t.partialBatchFailure)
+	return cmp.Or(t.weakAcksLoss, cmp.Or(t.inputFailures...))
+}
+
+func (t *faultTable) hasFailedWith(input string) bool {
+	return slices.ContainsFunc(t.inputFailures, func(f *finding) bool { return f.schedule.Input == input })
 }
 
 // separatePlan returns a second plan for the same baseline: see [faultTableFiller.retryFailedCells].
@@ -216,10 +221,12 @@ func (f *faultTableFiller) countRunAndNoteFinding(s schedule.Schedule, res *simu
 	switch {
 	case f.finding != nil: // the first finding stays
 		builder.addRun(s, res)
-	case s.Input == schedule.PartialBatch && breaksProperty(res, builder.targetProperty):
+	case knownCauses[s.Input] != "" && breaksProperty(res, builder.targetProperty):
 		builder.addRun(s, res)
-		table.partialBatchFailure = newFinding(s, res, builder.targetProperty, report.Schedules)
-		f.player.logProgressMessage("the test will fail. " + leavesLastRecords + " It goes on, to find other problems")
+		if !table.hasFailedWith(s.Input) {
+			table.inputFailures = append(table.inputFailures, newFinding(s, res, builder.targetProperty, report.Schedules))
+			f.player.logProgressMessage("the test will fail. " + knownCauses[s.Input] + " It goes on, to find other problems")
+		}
 	case leaderLostWrite && breaksProperty(res, builder.targetProperty):
 		builder.addRun(s, res)
 		if table.weakAcksLoss == nil {

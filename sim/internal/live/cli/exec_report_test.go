@@ -66,6 +66,16 @@ func TestExecNewGroup(t *testing.T) {
 	}
 }
 
+// TestExecCoreHasNewGroup wants the shortest test to find that loss too.
+func TestExecCoreHasNewGroup(t *testing.T) {
+	t.Parallel()
+	out, status := execApart(t, consumerThat(t, "habits "+os.DevNull+" latest"), "--records", "10", "--kills", "1")
+	if status != exit.Broken {
+		t.Fatalf("status %d, %s", status, out)
+	}
+	wantAll(t, out, "cause: starts at the end", "--without new-group")
+}
+
 // TestExecNewGroupStartsLate has a fault that outlasts the usual wait for the first fetch.
 func TestExecNewGroupStartsLate(t *testing.T) {
 	effort.WholeOnly(t)

@@ -60,7 +60,7 @@ func TestOtherProblems(t *testing.T) {
 		"its own cause": {w: worldWith(t, commitsFirst, "crash")},
 		"starts at the end": {
 			worldWith(t, EachParcel(ignoresErrors, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd())), "error", "rejection", "new-group"),
-			[]string{"likely: a group without offsets starts at the end"},
+			[]string{"likely: A group without offsets starts at the end"},
 		},
 	} {
 		r, _ := counted(t, campaign.Campaign{World: c.w}, campaign.Runner{Exact: true})

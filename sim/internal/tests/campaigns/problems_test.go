@@ -8,10 +8,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/decide/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/drive/campaign"
 	"github.com/hopcheck/hopcheck/sim/internal/simulation/simulate"
@@ -153,6 +155,25 @@ func TestFailedCellsComeFirst(t *testing.T) {
 		if r, played := test(right, 4); len(played) != len(all) || AsJSON(r) != AsJSON(usual) {
 			t.Errorf("the file %q changes the test:\n%s", text, AsJSON(r))
 		}
+	}
+}
+
+// TestShownOutageIsRemembered has a loss that a refusal finds, and that is then shown with an outage.
+func TestShownOutageIsRemembered(t *testing.T) {
+	retriesPassingErrors := EachParcel(func(j *Job, p Parcel) {
+		for try, status := 0, 500; try < 3 && status >= 500; try++ {
+			j.Failed(func() { status = j.Request("POST", "/labels", p.ID) })
+		}
+	})
+	w, said := worldWith(t, retriesPassingErrors, "error", "rejection", "down"), ""
+	first, _ := counted(t, campaign.Campaign{World: w}, campaign.Runner{})
+	isOutage := func(way faultplan.Way) bool { return way.Cells[len(way.Cells)-1].Fault == "down" }
+	if first.Failure == nil || first.Failure.Schedule.Faults[0].Verb != "down" || !slices.ContainsFunc(first.FailedCells, isOutage) {
+		t.Fatalf("the failure is %v, and the cells are %v", first.Failure, first.FailedCells)
+	}
+	counted(t, campaign.Campaign{World: w, For: time.Hour, First: first.FailedCells}, campaign.Runner{Announce: func(text string) { said += text }})
+	if !strings.Contains(said, "one still fails") {
+		t.Errorf("a test with a time limit says %q", said)
 	}
 }
 
