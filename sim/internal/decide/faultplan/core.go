@@ -15,8 +15,6 @@ func (p *Plan) isCore(r *recipe, from *Trial, at *row, turn int, s *step) bool {
 	switch {
 	case r.faults == refusedAgain: // frameworks drop a record after their last retry
 		return at.class == writes && from.depth == 1 && from.isCore()
-	case r.input == schedule.NewGroup: // only a program that may start at the end has that input
-		return true
 	case from.depth+turn+at.planned[turn] > 0 || at.class == reads || onlySetsUp:
 		return false
 	}
@@ -47,10 +45,15 @@ func compareCore(a, b *Trial) int { return a.placeInCore() - b.placeInCore() }
 func (t *Trial) placeInCore() int {
 	isMain := func(g goal) bool { return g.core && (g.recipe.faults == killedAfter || g.recipe.rejects()) }
 	switch {
-	case !t.isCore():
+	case t.startsNewGroup(): // it is the first run after the core, because it seldom holds
 		return 2
+	case !t.isCore():
+		return 3
 	case t.rank[0] == firstRound || t.kills != nil || slices.ContainsFunc(t.goals, isMain):
 		return 0
 	}
 	return 1
 }
+
+// startsNewGroup is true only for a program that may start at the end of its topic.
+func (t *Trial) startsNewGroup() bool { return t.Schedule.Input == schedule.NewGroup && !t.isCore() }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // The names of faults in an omission. Users accept their risks by the same names.
@@ -36,6 +37,9 @@ func (p *Plan) OmittedHopFaults() (all []cover.Omission) {
 	}
 	if p.untriedAtStart != "" {
 		all = append(all, cover.Omission{What: StartRisk, Kind: cover.NotPossible, Why: p.untriedAtStart})
+	}
+	if slices.ContainsFunc(p.queue, (*Trial).startsNewGroup) {
+		all = append(all, cover.Omission{What: schedule.NewGroup, Kind: cover.OverBudget, Why: "it may start at the end of its topic, and lose records"})
 	}
 	return slices.Concat(all, p.omittedRecovery(), p.omittedRefusals())
 }

@@ -306,7 +306,7 @@ func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok b
 		round, ok = round+errorPath, r.level == always && (input == schedule.Backlog || len(p.Inputs) == 0 && earlier == 1)
 	}
 	switch {
-	case r.faults == leaderFails, r.input == schedule.NewGroup: // such a loss must hide no other
+	case r.faults == leaderFails: // such a loss must hide no other
 		round = lastRound
 	case r.cluster:
 		round = max(round, errorPath)

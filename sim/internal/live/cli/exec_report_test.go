@@ -66,14 +66,17 @@ func TestExecNewGroup(t *testing.T) {
 	}
 }
 
-// TestExecCoreHasNewGroup wants the shortest test to find that loss too.
-func TestExecCoreHasNewGroup(t *testing.T) {
+// TestExecShortTestOfNewGroup wants that loss to be found soon after the core, and to be named by a test that ends before.
+func TestExecShortTestOfNewGroup(t *testing.T) {
 	t.Parallel()
-	out, status := execApart(t, consumerThat(t, "habits "+os.DevNull+" latest"), "--records", "10", "--kills", "1")
-	if status != exit.Broken {
-		t.Fatalf("status %d, %s", status, out)
+	for kills, want := range map[string]string{"1": "new-group (it may start at the end", "10": "cause: starts at the end"} {
+		t.Run(kills, func(t *testing.T) {
+			effort.WholeOnly(t, "10")
+			t.Parallel()
+			out, _ := execApart(t, consumerThat(t, "habits "+os.DevNull+" latest"), "--records", "10", "--kills", kills)
+			wantAll(t, strings.Join(strings.Fields(out), " "), want)
+		})
 	}
-	wantAll(t, out, "cause: starts at the end", "--without new-group")
 }
 
 // TestExecNewGroupStartsLate has a fault that outlasts the usual wait for the first fetch.
