@@ -36,11 +36,11 @@ func (e failureExplainer) scheduleWithLateResponse(f *Failure, baseline []*model
 	if hasSecondCause := f.Story.Cause.Or != nil; !hasSecondCause || e.player.runner.Exact {
 		return schedule.Schedule{}, false
 	}
-	proc, topic := cause.ProduceToDelay(f.Result.History, f.Broken[0], baseline)
+	proc, kind := cause.ProduceToDelay(f.Result.History, f.Broken[0], baseline)
 	if proc == "" {
 		return schedule.Schedule{}, false
 	}
-	at := schedule.Point{Proc: proc, Life: 1, Kind: model.Reply, Op: "Produce", Nth: 1, Among: "Produce " + topic}
+	at := schedule.Point{Proc: proc, Life: 1, Kind: model.Reply, Op: "Produce", Nth: 1, Among: kind}
 	delay := schedule.Fault{Verb: "delay", At: at, Action: schedule.Action{Do: schedule.Delay, For: cause.ResponseDelay}}
 	s := e.player.newSchedule(f.Schedule.Seed, delay)
 	if slices.Contains(e.player.runner.Inputs, schedule.Steady) { // new records must come during the fault

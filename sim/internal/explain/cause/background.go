@@ -100,10 +100,11 @@ func (l *loss) sendsSeveral() bool {
 // sendsSeveralIn reports whether the program sends the result of a record before the one before it in its partition has a
 // response. It may still wait for all of them at the end of a poll.
 func sendsSeveralIn(run *trace.Run, produce *trace.Step) bool {
-	before := make(map[int32]*trace.Step)
+	before := make(map[model.Position]*trace.Step)
 	for _, one := range run.Records {
-		write, last := one.Steps.Like(produce).First(), before[one.Partition]
-		before[one.Partition] = write
+		partition := model.Position{Topic: one.Topic, Partition: one.Partition}
+		write, last := one.Steps.Like(produce).First(), before[partition]
+		before[partition] = write
 		bySameProcess := write != nil && last != nil && write.With(last)
 		if !bySameProcess || last.Failed() {
 			continue

@@ -57,7 +57,7 @@ func restIsSmallerThanEachBatch(c *failure) *evidence {
 	}
 	rest := 0
 	for _, one := range c.Run.Records {
-		if one.Partition == c.Partition && one.Done() == nil {
+		if c.SharesPartition(one) && one.Done() == nil {
 			rest++
 		}
 	}

@@ -120,7 +120,7 @@ func (l *loss) cutOff(ended *trace.Step) bool {
 	failsLater := func(s *trace.Step) bool { return s.Failed() && s.Ended() > l.done.Seq }
 	passes := func(s *trace.Step) bool { // not if both writes were in a transaction that was cut off
 		return (s.Effective() || len(l.tries) == 0) &&
-			slices.ContainsFunc(s.Records, func(one *trace.Record) bool { return one.Partition == l.Partition && one.Offset > l.Offset })
+			slices.ContainsFunc(s.Records, func(one *trace.Record) bool { return l.SharesPartition(one) && one.Offset > l.Offset })
 	}
 	interrupted := ended.Kind == model.Crash || slices.ContainsFunc(own, failsLater)
 	passedOver := slices.ContainsFunc(own.Like(l.write), passes) && !overlap(own.Like(l.write))

@@ -7,6 +7,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/trace"
+	"github.com/hopcheck/hopcheck/sim/internal/facts/situation"
 )
 
 // On the wire, a program that commits and then waits for its Produce looks like one that leaves the Produce to a buffer and then
@@ -15,8 +16,8 @@ import (
 // ResponseDelay is longer than the 5 s between automatic commits, and shorter than the 10 s after which some producers give up.
 const ResponseDelay = 9 * time.Second
 
-// ProduceToDelay returns whose Produce needs a late response to tell the two causes of a failure apart, or two empty strings.
-func ProduceToDelay(h *model.History, broken props.Broken, baseline []*model.History) (proc, topic string) {
+// ProduceToDelay returns whose Produce of which kind needs a late response to tell the two causes of a failure apart, or two empty strings.
+func ProduceToDelay(h *model.History, broken props.Broken, baseline []*model.History) (proc, kind string) {
 	c := trace.Open(h, broken, baseline...)
 	if c == nil {
 		return "", ""
@@ -26,7 +27,10 @@ func ProduceToDelay(h *model.History, broken props.Broken, baseline []*model.His
 	if !mayNotWait || write == nil || write.Op != "Produce" {
 		return "", ""
 	}
-	return write.Proc, write.Part.Topic
+	if kind = "Produce " + write.Part.Topic; c.Run.Hop.Streams != nil { // the handlers of other topics may wait in another way
+		kind += situation.ForTopic + c.Topic
+	}
+	return write.Proc, kind
 }
 
 // lateResponse is the missing write of a loss in such a run.
@@ -44,7 +48,8 @@ func lateResponseOf(c *failure) *lateResponse {
 	}
 	for _, run := range c.Experiments {
 		produce := run.Steps.Like(c.loss.write).Where(func(s *trace.Step) bool {
-			return len(s.Records) > 0 && !s.Failed() && s.Response != nil && s.Response.At-s.At >= ResponseDelay
+			isForSameTopic := len(s.Records) > 0 && s.Records[0].Topic == c.Topic
+			return isForSameTopic && !s.Failed() && s.Response != nil && s.Response.At-s.At >= ResponseDelay
 		}).First()
 		if produce == nil {
 			continue
@@ -53,7 +58,7 @@ func lateResponseOf(c *failure) *lateResponse {
 		deadline := produce.Response.At - longestTimeToCommit(c.Calm) - time.Second
 		for _, one := range run.Records {
 			isNew := produce.At < run.AppendedAt(one) && run.AppendedAt(one) < deadline
-			if isNew && one.Partition == produce.Records[0].Partition {
+			if isNew && one.SharesPartition(produce.Records[0]) {
 				late.newRecords = append(late.newRecords, one)
 			}
 		}

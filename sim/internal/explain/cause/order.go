@@ -137,7 +137,7 @@ func shorterObject(c *failure) *evidence {
 		deliveries := one.Steps.In(trace.Delivery).Before(late)
 		had, taken := deliveries.Where(late.With).First(), deliveries.Where(own.With).Last()
 		hasMoved := had != nil && taken != nil && taken.Seq >= had.Seq
-		if !own.Has(one) || one.Partition != c.Partition || !hasMoved {
+		if !own.Has(one) || !c.SharesPartition(one) || !hasMoved {
 			return nil
 		}
 	}

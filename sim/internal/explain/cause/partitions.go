@@ -67,7 +67,7 @@ func newerRecordCameFirst(c *failure) *evidence {
 	}
 	for _, write := range slices.Backward(c.Run.Steps.Where(c.loss.done.With).Before(c.loss.done).In(trace.Write)) {
 		for _, other := range write.Records {
-			if by := c.Run.AppendedAt(other) - c.Run.AppendedAt(c.Record); other.Partition != c.Partition && by >= muchYounger {
+			if by := c.Run.AppendedAt(other) - c.Run.AppendedAt(c.Record); !c.SharesPartition(other) && by >= muchYounger {
 				return shownBy(nil, "It has already handled %s, which is %v younger.", other.Position, by.Round(time.Second))
 			}
 		}

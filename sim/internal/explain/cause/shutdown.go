@@ -40,7 +40,7 @@ var waitedForNextTry = ofLoss(func(l *loss) bool {
 		return false
 	}
 	return slices.ContainsFunc(l.last[0].Records, func(one *trace.Record) bool {
-		return one.Partition == l.Partition && one.Offset > l.Offset && !slices.ContainsFunc(one.Steps.Before(stop), (*trace.Step).Works)
+		return l.SharesPartition(one) && one.Offset > l.Offset && !slices.ContainsFunc(one.Steps.Before(stop), (*trace.Step).Works)
 	})
 })
 

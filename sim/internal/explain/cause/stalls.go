@@ -96,7 +96,7 @@ func elsewhere(c *failure, write, s *trace.Step) bool {
 		ofService := served && s.Shape != write.Shape
 		return ofService || ofInput || isRoutine
 	}
-	return len(s.Records) > 0 && !s.Failed() && !slices.ContainsFunc(s.Records, func(one *trace.Record) bool { return one.Partition == c.Partition })
+	return len(s.Records) > 0 && !s.Failed() && !slices.ContainsFunc(s.Records, c.SharesPartition)
 }
 
 // lastError returns the first error after the last progress of a process, or nil. An error of the client's own requests
@@ -134,7 +134,7 @@ func waitsInVain(c *failure, write, failed *trace.Step, since trace.Steps) bool 
 	if !byRelay(c, write) {
 		return c.Topic != model.HTTPRequests && slices.ContainsFunc(c.Run.Records, func(one *trace.Record) bool {
 			got := len(one.Steps.In(trace.Delivery).Where(failed.With)) > 0 && !slices.ContainsFunc(one.Steps, (*trace.Step).Works)
-			behind := one.Partition == c.Partition && one.Offset >= c.Offset && len(one.Steps.Like(write)) == 0
+			behind := c.SharesPartition(one) && one.Offset >= c.Offset && len(one.Steps.Like(write)) == 0
 			return !failed.Concerns(one) && (behind || got && c.Stuck())
 		})
 	}

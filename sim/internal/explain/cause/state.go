@@ -44,7 +44,7 @@ func takesOverWithoutReading(c *failure) *evidence {
 		return nil
 	}
 	isUnknownToIt := func(one *trace.Record) bool {
-		isEarlier := one.Partition == c.Partition && one.Offset < c.Offset
+		isEarlier := c.SharesPartition(one) && one.Offset < c.Offset
 		return isEarlier && one.Done() != nil && len(one.Steps.Where(write.With)) == 0
 	}
 	if !slices.ContainsFunc(c.Run.Records, isUnknownToIt) {

@@ -33,6 +33,6 @@ func skipsCommit(c *failure) *evidence {
 func allWritten(c *failure) bool {
 	return len(c.Steps.Where((*trace.Step).Effective)) >= len(c.Usual.Steps.Where((*trace.Step).Effective)) &&
 		!slices.ContainsFunc(c.Run.Records, func(one *trace.Record) bool {
-			return one.Partition == c.Partition && one.Offset >= c.Offset && !slices.ContainsFunc(one.Steps, (*trace.Step).Effective)
+			return c.SharesPartition(one) && one.Offset >= c.Offset && !slices.ContainsFunc(one.Steps, (*trace.Step).Effective)
 		})
 }

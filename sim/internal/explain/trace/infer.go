@@ -74,7 +74,7 @@ func (h *hand) near() (some []*Record) {
 	}
 	for len(all) > 0 {
 		n := 1
-		for n < len(all) && all[n].Partition == all[0].Partition {
+		for n < len(all) && all[n].SharesPartition(all[0]) {
 			n++
 		}
 		next := sort.Search(n, func(i int) bool { return h.did[all[i]][""] == 0 })

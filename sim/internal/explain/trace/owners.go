@@ -169,7 +169,7 @@ func (r *Run) commit(s *Step, h *hand, waiting map[model.Position][]*Record) {
 	s.Records = with(s.Records, h.close(passes)...)
 	if len(s.Records) > 0 {
 		// A commit before the work, or by a timer, does not end the work for a record.
-		h.done = with(only(h.done, func(one *Record) bool { return h.did[one][""] == 0 && one.Partition != s.Part.Partition }), s.Records...)
+		h.done = with(only(h.done, func(one *Record) bool { return h.did[one][""] == 0 && !one.SharesPartition(s.Records[0]) }), s.Records...)
 	}
 	// It also passes those that this process has never got, or whose commit has failed.
 	in := model.Position{Topic: s.Part.Topic, Partition: s.Part.Partition}

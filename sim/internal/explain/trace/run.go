@@ -55,6 +55,11 @@ type Record struct {
 // Done returns the first commit that has passed the record, or nil.
 func (r *Record) Done() *Step { return r.Steps.Where((*Step).Commits).First() }
 
+// SharesPartition reports whether another record is in the same partition of the same topic.
+func (r *Record) SharesPartition(other *Record) bool {
+	return r.Topic == other.Topic && r.Partition == other.Partition
+}
+
 // AppendedAt returns when a record came.
 func (r *Run) AppendedAt(one *Record) time.Duration { return r.event(one.appended).At }
 
