@@ -81,6 +81,7 @@ func (test *watchedTest) finish(t *testing.T, c testCampaign, report *campaign.R
 		}
 		return test.acceptVerdict(conclude(halt.Cause()))
 	})
+	run.Unsteady() // or all garbage from writing the reports would stay in memory
 	test.publish(t, report)
 }
 
