@@ -101,7 +101,7 @@ func (l *look) apply(e *model.Event) {
 	l.view.Apply(e)
 	l.backOff.Apply(e)
 	l.rejoin.Apply(e)
-	if !l.collecting.onlyGoesOn(e) {
+	if !l.collecting.onlyGoesOn(e) && !repeatsCommit(l.view, e) {
 		l.exactUntil = max(l.exactUntil, e.At+exactTimeAfter(e))
 	}
 	l.collecting.apply(e)

@@ -1,6 +1,7 @@
 package supervise
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -26,6 +27,12 @@ func exactTimeAfter(e *model.Event) time.Duration {
 		return exactAfterWork
 	}
 	return 0
+}
+
+// repeatsCommit reports whether an event commits only what is committed already. Idle clients for Java and Python do that every 5 s.
+func repeatsCommit(v *model.View, e *model.Event) bool {
+	isNew := func(p model.Part) bool { return p.Offset != v.Committed(e.Group, p.Topic, p.Partition) }
+	return e.Kind == model.Request && e.CommitsOffsetsAtOnce() && !slices.ContainsFunc(e.Parts, isNew)
 }
 
 // shutdowns has the end of the grace period of each process that runs after its SIGTERM. Timers are exact until then.

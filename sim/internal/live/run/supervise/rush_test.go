@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/proptest"
 	"github.com/hopcheck/hopcheck/sim/internal/facts/health"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 )
@@ -86,6 +87,20 @@ func TestTimersAreExactDuringShutdown(t *testing.T) {
 	} {
 		if s.apply(&step.e, checks); s.until() != step.want {
 			t.Errorf("after %s of %s: until %v, want %v", step.e.Kind, step.e.Proc, s.until(), step.want)
+		}
+	}
+}
+
+func TestRepeatedCommitIsNoWork(t *testing.T) {
+	h := proptest.History(t, `1 1s p/0 life 1 request OffsetCommit 1 group=g [orders/0 @3]
+2 1s p/0 life 1 reply OffsetCommit 1 done of=1 group=g [orders/0 @3]
+3 6s p/0 life 1 request OffsetCommit 2 group=g [orders/0 @3]
+4 11s p/0 life 1 request OffsetCommit 3 group=g [orders/0 @3] [orders/1 @3]
+`)
+	v := model.NewView()
+	for _, e := range h.Events() {
+		if v.Apply(&e); repeatsCommit(v, &e) != (e.Seq == 3) {
+			t.Errorf("event %d: the answer is wrong", e.Seq)
 		}
 	}
 }
