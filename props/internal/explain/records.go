@@ -135,14 +135,14 @@ func SubjectOf(v *verdict) Subject {
 
 // lackingEvent returns the first event of an entity whose effect is missing, or nil if that is not known. which follows "has no effect".
 func lackingEvent(v *excuse.Verdict) (event *observe.Record, which string) {
-	switch first := v.FirstLackingEvent(v.Lacks.Sinks); {
-	case len(v.Events) <= 1:
+	if len(v.Events) <= 1 {
 		return nil, ""
-	case first == len(v.Events):
-		return nil, fmt.Sprintf(" (for all %d events of its entity)", first)
-	default:
-		return v.Event(first), " " + whichEvent(v.Record, v.Event(first))
 	}
+	first := v.FirstLackingEvent(v.Lacks.Sinks)
+	if first == len(v.Events) {
+		return nil, fmt.Sprintf(" (for all %d events of its entity)", first)
+	}
+	return v.Event(first), " " + whichEvent(v.Record, v.Event(first))
 }
 
 func whichEvent(entity, event *observe.Record) string {

@@ -21,7 +21,8 @@ func (rs *records) addFetched(p *process, id, topic string) *record {
 		if !slices.Contains(d.Joins, topic) && !slices.Contains(d.Joins, other.topic) {
 			continue
 		}
-		if r.guessed, other.guessed = true, true; !d.Entities {
+		r.guessed, other.guessed = true, true
+		if !d.Entities {
 			r.partners, other.partners = append(r.partners, other), append(other.partners, r)
 		}
 	}
