@@ -25,7 +25,7 @@ func (f *Failure) Risk() (name, why string) {
 		return schedule.PartialBatch, leavesLastRecords
 	}
 	if f.needsNewGroup() {
-		return schedule.NewGroup, "The group had no offsets yet, and started at the end. Set auto.offset.reset=earliest."
+		return schedule.NewGroup, skipsFirstRecords
 	}
 	if f.Schedule.Midnight > 0 {
 		return faultplan.MidnightRisk, "An hour and a day ended while the program was down. Take the date in a name from the record, and not from the clock."
@@ -65,7 +65,10 @@ func (f *Failure) Risk() (name, why string) {
 func (f *Failure) needsNewGroup() bool {
 	startsAtEnd := f.Story != nil && f.Story.Cause != nil && f.Story.Cause.Name == cause.StartsAtEnd
 	changesOffsets := slices.ContainsFunc(f.Schedule.Faults, func(f schedule.Fault) bool { return f.Action.Do == schedule.Change })
-	return f.Schedule.Input == schedule.NewGroup || startsAtEnd && !changesOffsets && !f.Result.History.RealTime()
+	if f.Schedule.Input == schedule.NewGroup {
+		return startsAtEnd || knownCause(f.Schedule, f.Result.History) != ""
+	}
+	return startsAtEnd && !changesOffsets && !f.Result.History.RealTime()
 }
 
 // mayBeCausedByErrorHandling reports whether the cause is unknown, or is how the program treats the error of a write.
@@ -88,9 +91,9 @@ func (f *Failure) RiskBesideCure() (name, why string) {
 	return name, why + "\n"
 }
 
-// Advice is the function [claims.Advice] for the first witness. No wait helps a failure with one of [knownCauses].
+// Advice is the function [claims.Advice] for the first witness. No wait helps a failure with a [knownCause].
 func (f *Failure) Advice(paste func([]props.Correction) string) string {
-	if knownCauses[f.Schedule.Input] != "" {
+	if knownCause(f.Schedule, f.Result.History) != "" {
 		return ""
 	}
 	return claims.Advice(f.Broken[0], paste)

@@ -36,8 +36,8 @@ func problemsBesideFailure(f *Failure, table *faultTable, settings cover.Setting
 		all = append(all, "likely: the producer has acks="+settings.Acks[weakIndex]+", so a write is lost if its leader fails. Set acks=all.")
 	}
 	for _, other := range table.inputFailures {
-		if input := other.schedule.Input; input != f.Schedule.Input {
-			all = append(all, "seen: "+knownCauses[input])
+		if known := knownCause(other.schedule, other.result.History); known != knownCause(f.Schedule, f.Result.History) {
+			all = append(all, "seen: "+known)
 		}
 	}
 	if row := table.plan.CommittedFirst(); row != "" && !hasCause(cause.CommitsFirst, cause.NoWait, cause.NoFlush, cause.TooHigh) {

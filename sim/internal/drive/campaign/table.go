@@ -23,7 +23,7 @@ type faultTable struct {
 	// refusalRecordChooser picks the records whose writes each get an error of their own.
 	refusalRecordChooser refusalRecordChooser
 	problems             problemList // empty without Campaign.KeepGoing
-	// weakAcksLoss is the first loss by acks=1 or acks=0, and inputFailures are those with one of [knownCauses]: see [isPostponed].
+	// weakAcksLoss is the first loss by acks=1 or acks=0, and inputFailures are those with a [knownCause]: see [isPostponed].
 	weakAcksLoss  *finding
 	inputFailures []*finding
 	// survivedWeakAcksLostWrite says that the broker has lost a write with such acks in some run, but that no input record was lost.
@@ -221,11 +221,11 @@ func (f *faultTableFiller) countRunAndNoteFinding(s schedule.Schedule, res *simu
 	switch {
 	case f.finding != nil: // the first finding stays
 		builder.addRun(s, res)
-	case knownCauses[s.Input] != "" && breaksProperty(res, builder.targetProperty):
+	case knownCause(s, res.History) != "" && breaksProperty(res, builder.targetProperty):
 		builder.addRun(s, res)
 		if !table.hasFailedWith(s.Input) {
 			table.inputFailures = append(table.inputFailures, newFinding(s, res, builder.targetProperty, report.Schedules))
-			f.player.logProgressMessage("the test will fail. " + knownCauses[s.Input] + " It goes on, to find other problems")
+			f.player.logProgressMessage("the test will fail. " + knownCause(s, res.History) + " It goes on, to find other problems")
 		}
 	case leaderLostWrite && breaksProperty(res, builder.targetProperty):
 		builder.addRun(s, res)

@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/decide/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/verdict"
 	"github.com/hopcheck/hopcheck/sim/internal/drive/staging"
+	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/simulation/simulate"
 	"github.com/hopcheck/hopcheck/sim/internal/util/release"
@@ -138,6 +139,7 @@ func (about *Description) addBaseline(t *testing.T, w scenario.World) error {
 		return err
 	}
 	about.Delivery.Reference = reference
+	about.Staging.StartsAtBeginning = len(finished) > 0 && !cover.MayStartAtEnd(finished[0])
 	for _, h := range finished {
 		if writesAfterCommit := w.Hop.EndWait > 0; writesAfterCommit {
 			about.Staging.Pause = max(about.Staging.Pause, engine.Patience{}.After(h).Pause)

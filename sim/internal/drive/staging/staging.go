@@ -36,6 +36,8 @@ type Description struct {
 	First *engine.First `json:",omitempty"`
 	// Pause is the longest time before a write in a simulation without faults, if the program writes after its last commit.
 	Pause time.Duration
+	// StartsAtBeginning says that a simulation has shown that of a group without offsets.
+	StartsAtBeginning bool
 	// Input says which situations the test can have.
 	Input policy.InputProfile
 

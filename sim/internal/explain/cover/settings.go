@@ -33,6 +33,19 @@ func (s Settings) String() string {
 	return strings.Join(all, ", ")
 }
 
+// StartOf returns the field Start of the settings that one run shows.
+func StartOf(h *model.History) []string {
+	var s Settings
+	s.seeStarts(h)
+	return s.Start
+}
+
+// MayStartAtEnd reports whether a run without committed offsets leaves that open. A client that asks for both ends of an empty
+// partition does not show there which one it takes.
+func MayStartAtEnd(withoutOffsets *model.History) bool {
+	return !slices.Equal(StartOf(withoutOffsets), []string{"beginning"})
+}
+
 // See adds what the requests of a run show.
 func (s *Settings) See(h *model.History) {
 	for i := range h.Events() {

@@ -221,7 +221,8 @@ func (c *faultCampaign) newProgramUnderTest(ctx context.Context, o runner.Option
 		return result.Run, err
 	}
 	inputs, omissions := inputShapes(c.env, c.discovered.profile(), c.firstBaselineRun)
-	if mayStartAtEnd(c.discovered.hop.World, c.historyOfNewConsumerGroup) {
+	// The offsets that other runs begin with may hide a loss.
+	if w := c.discovered.hop.World; len(w.Groups) > 0 && !w.Hop.NewGroups && cover.MayStartAtEnd(c.historyOfNewConsumerGroup) {
 		inputs = append(inputs, schedule.NewGroup)
 	}
 	return runner.Subject{

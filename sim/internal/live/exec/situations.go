@@ -3,7 +3,6 @@ package exec
 import (
 	"slices"
 
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/policy"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
@@ -42,12 +41,4 @@ func inputShapes(env *testEnv, p policy.ProgramProfile, firstRun *runResult) ([]
 		needsSetting(scenario.Wipe, "--with and --state")
 	}
 	return append([]string{schedule.Steady, schedule.Bursts}, situations...), omissions
-}
-
-// mayStartAtEnd reports whether the offsets that runs begin with may hide a loss. withoutOffsets is a run that had none. A client that
-// asks for both ends of an empty partition does not show there which one it takes.
-func mayStartAtEnd(w scenario.World, withoutOffsets *model.History) bool {
-	var seen cover.Settings
-	seen.See(withoutOffsets)
-	return len(w.Groups) > 0 && !w.Hop.NewGroups && !slices.Equal(seen.Start, []string{"beginning"})
 }

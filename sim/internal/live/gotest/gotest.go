@@ -89,7 +89,7 @@ func (g *Program) runCampaign(ctx context.Context, about description, o runner.O
 		return r, err
 	}
 	situations, omissions := about.specialInputShapes(g.capabilities(about), cmp.Or(g.Liveness, about.world().Liveness))
-	if len(about.world().Groups) > 0 {
+	if len(about.world().Groups) > 0 && !about.Staging.StartsAtBeginning {
 		situations = append(situations, schedule.NewGroup)
 	}
 	s := runner.Subject{
