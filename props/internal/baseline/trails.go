@@ -54,32 +54,63 @@ func (k *Sink) trail(rec *record, deletes []string) Trail {
 	if len(rows) > 1 || deletes != nil {
 		slices.SortStableFunc(all, func(a, b observe.Version) int { return cmp.Compare(a.Seq, b.Seq) })
 	}
-	add := func(field, value string, seq int64) {
-		if known := t.Fields[field]; known == nil && value != "" || known != nil && list.Last(known).Value != value {
-			t.Fields[field] = append(known, Change{value, k.Run.causeOf(rec, value, seq), seq})
+	add := func(names []string, v observe.Version) {
+		changed := list.Filter(names, func(name string) bool { return t.last(name) != v.Fields[name] })
+		values := list.Map(changed, func(name string) string { return v.Fields[name] })
+		for i, event := range k.Run.causesOf(rec, values, v.Seq) {
+			t.Fields[changed[i]] = append(t.Fields[changed[i]], Change{values[i], event, v.Seq})
 		}
 	}
 	for _, v := range all {
-		for _, name := range append(list.Keys(t.Fields), list.Keys(v.Fields)...) {
-			add(name, v.Fields[name], v.Seq)
-		}
+		add(list.Set(list.Keys(t.Fields), list.Keys(v.Fields)), v)
 	}
 	if held == nil && gone != nil && list.Last(gone).Slot.Removed > 0 {
-		add(DeletedField, "yes", list.Last(gone).Until)
+		add([]string{DeletedField}, observe.Version{Fields: fields{DeletedField: "yes"}, Seq: list.Last(gone).Until})
 		t.InPlace = true
 	}
 	return t
 }
 
-// causeOf returns the number of the event that has caused a write. That is the last one before it if events come one by one.
-// A slow program may have got further ones meanwhile, so an event that has the written value wins.
-func (run *Run) causeOf(rec *record, value string, seq int64) (n int) {
-	for i := 0; i < len(rec.Events) && run.Event(rec.Events[i].Seq).Took() <= seq; i++ {
-		if n = i; rec.Events[i].HasValue(value) {
-			break
+// last returns the value that a field has got last, or "".
+func (t Trail) last(field string) string {
+	if all := t.Fields[field]; all != nil {
+		return list.Last(all).Value
+	}
+	return ""
+}
+
+// causesOf returns the number of the event that has caused each new value of a write. That is the last one before it if events come
+// one by one. A slow program may have got further ones meanwhile, so a value that only one event has leads to that one. The other
+// values, such as the ID, go with the latest of those events.
+func (run *Run) causesOf(rec *record, values []string, seq int64) []int {
+	arrived := list.Filter(rec.Events, func(event *record) bool { return run.Event(event.Seq).Took() <= seq })
+	owners := list.Map(values, func(value string) int {
+		n := slices.Index(arrived, rec.OnlyWith(value))
+		isLookedUp := n >= 0 && n+1 < len(arrived) && storedBefore(rec, value, run.Event(arrived[n+1].Seq).Took())
+		if isLookedUp { // as the customer of an order is, for the invoice that a later event causes
+			return -1
+		}
+		return n
+	})
+	ofWrite := slices.Max(append([]int{-1}, owners...))
+	if ofWrite < 0 {
+		ofWrite = max(len(arrived)-1, 0)
+	}
+	for i := range owners {
+		if owners[i] < 0 {
+			owners[i] = ofWrite
 		}
 	}
-	return n
+	return owners
+}
+
+// storedBefore reports whether some row of an entity had a value before a moment.
+func storedBefore(rec *record, value string, seq int64) bool {
+	return list.Any(rec.Rows, func(r *row) bool {
+		return list.Any(r.Versions, func(v observe.Version) bool {
+			return v.Seq < seq && slices.Contains(slices.Collect(maps.Values(v.Fields)), value)
+		})
+	})
 }
 
 // Comparison says how the values of a field differ from those without faults. The examples have the values a, b, c there.
@@ -138,14 +169,18 @@ func (c *Comparison) Deletes(one Change) bool {
 	return c.Field == DeletedField || one.Value == DeletedField
 }
 
-// Cause returns the event that alone can have made a change, or nil. A number may be a count, which any event raises.
+// Cause returns the event that alone can have made a change, or nil. A number may be a count, which any event raises. A value of
+// an earlier event may have been looked up.
 func (c *Comparison) Cause(rec *record, one Change) *record {
 	if c.Deletes(one) {
 		return rec.Event(one.Event)
 	} else if decimal.MatchString(one.Value) || one.Value == "true" || one.Value == "false" {
 		return nil
 	}
-	return rec.OnlyWith(one.Value)
+	if owner := rec.OnlyWith(one.Value); owner == rec.Event(one.Event) {
+		return owner
+	}
+	return nil
 }
 
 func (t Trail) compareAll(other Trail) []*Comparison {

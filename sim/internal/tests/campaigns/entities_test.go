@@ -3,6 +3,7 @@ package campaigns
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
@@ -21,12 +23,16 @@ import (
 )
 
 const (
-	created = `{"type":"created","orderId":"ORD-1001","cents":1200}` + "\n"
+	created = `{"type":"created","orderId":"ORD-1001","cents":1200,"customer":"Ada Lovelace"}` + "\n"
 	paid    = `{"type":"paid","orderId":"ORD-1001"}` + "\n"
 	shipped = `{"type":"shipped","orderId":"ORD-1001"}` + "\n"
 )
 
-type orderEvent struct{ Type, OrderID string }
+type orderEvent struct {
+	Type     string `json:",omitempty"`
+	OrderID  string
+	Customer string `json:",omitempty"`
+}
 
 // orders handles one poll. The table has only a status, so a lost "paid" leaves no trace at the end.
 type orders struct {
@@ -61,9 +67,41 @@ func (o orders) each(do func(orderEvent) error) error {
 	return nil
 }
 
-func (o orders) notify(e orderEvent) error {
+func (o orders) send(topic string, e orderEvent) error {
 	value, _ := json.Marshal(e)
-	return o.client.ProduceSync(o.ctx, &kgo.Record{Topic: "notices", Key: []byte(e.OrderID), Value: value}).FirstErr()
+	return o.client.ProduceSync(o.ctx, &kgo.Record{Topic: topic, Key: []byte(e.OrderID), Value: value}).FirstErr()
+}
+
+func (o orders) notify(e orderEvent) error { return o.send("notices", e) }
+
+// route has a topic for each type of event.
+func (o orders) route(e orderEvent) error { return o.send(e.Type, e) }
+
+// bill keeps the customer of a new order. Its invoice has nothing of the event that causes it but the ID.
+func (o orders) bill(e orderEvent) error {
+	if e.Type == "created" {
+		_, err := o.db.Exec(o.ctx, "insert into orders values ($1, $2) on conflict do nothing", e.OrderID, e.Customer)
+		return err
+	}
+	if e.Type != "paid" {
+		return nil
+	}
+	invoice := orderEvent{OrderID: e.OrderID}
+	if err := o.db.QueryRow(o.ctx, "select status from orders where id = $1", e.OrderID).Scan(&invoice.Customer); err != nil {
+		return err
+	}
+	return o.send("invoices", invoice)
+}
+
+// orSetAside makes a dead letter of an event whose result Kafka refuses.
+func (o orders) orSetAside(do func(orderEvent) error) error {
+	return o.each(func(e orderEvent) error {
+		err := do(e)
+		if errors.Is(err, kerr.InvalidRecord) {
+			return o.send("orders-dlq", e)
+		}
+		return err
+	})
 }
 
 func (o orders) inOrder() error { return o.each(o.set) }
@@ -161,6 +199,16 @@ func TestEntities(t *testing.T) {
 			handle: func(o orders) error { return o.each(unlessPaid(o.notify)) }, hop: sim.Hop{Sinks: notices}, broken: "lost/orders",
 			says: []string{"2 of 3 rows in topic notices (event 2 of 3 of its entity)"},
 		},
+		"a topic for each type": {handle: func(o orders) error { return o.orSetAside(o.route) }, hop: sim.Hop{Sinks: notices}},
+		"looks up a value":      {handle: func(o orders) error { return o.orSetAside(o.bill) }},
+		"loses what it has looked up": {
+			handle: func(o orders) error { return o.each(unlessPaid(o.bill)) }, broken: "lost/orders",
+			says: []string{"no effect in topic invoices (event 2 of 3 of its entity)", "cause: goes on after an error"},
+		},
+		"loses one type": {
+			handle: func(o orders) error { return o.each(unlessPaid(o.route)) }, hop: sim.Hop{Sinks: notices}, broken: "lost/orders",
+			says: []string{"no effect in topic paid (event 2 of 3 of its entity)", "cause: goes on after an error"},
+		},
 		"notices out of order": {
 			handle: func(o orders) error { return o.byType(o.notify) }, hop: sim.Hop{Sinks: notices, Claims: []sim.Claim{sim.InOrder}}, broken: "reordered/orders",
 		},
@@ -170,7 +218,7 @@ func TestEntities(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "shipped_before_paid")
+			effort.WholeOnly(t, "shipped_before_paid", "looks_up_a_value")
 			h := c.hop
 			h.Run, h.Input = ordersProgram(c.handle, "orders"), []sim.Samples{eventsIn(t, "orders", created+paid+shipped)}
 			if c.topics {
