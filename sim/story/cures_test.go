@@ -107,7 +107,7 @@ var mistakes = []mistake{
 	{"sumsInMemory", cause.StateInMemory, sumsInMemory, []string{"in one transaction with the ID"}, "reads no stored state"},
 	{"skipsFailedPoll", cause.PartitionError, skipsFailedPoll, []string{"Handle its records in any case"}, "The same poll has the error"},
 	{"dropsLate", cause.DropsLate, dropsLate, []string{"within its own partition"}, "younger"},
-	{"movesKeys", cause.KeyMoves, movesKeys, []string{"also of those without a leader"}, "which has the same key"},
+	{"movesKeys", cause.KeyMoves, movesKeys, []string{"including those without a leader"}, "which has the same key"},
 	{"namesAtRandom", cause.NotIdempotent, namesAtRandom, []string{"topic, partition and first offset"}, "delivered again"},
 	{"extendsObject", cause.NotIdempotent, extendsObject, []string{"Keep the last offset"}, "delivered again"},
 	{"numbersObjects", cause.ReusesName, numbersObjects, []string{"a UUID", "the first and the last offset"}, "uses the same name"},

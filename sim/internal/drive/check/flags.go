@@ -19,7 +19,7 @@ var (
 	seedFlag = flag.Uint64("hopcheck.seed", 0,
 		"seed of the campaign, like -rapid.seed; 0: a new one from the clock, which is printed")
 	schedulesFlag = flag.Int("hopcheck.schedules", 0,
-		"how many schedules to run, like -rapid.checks; 0: what the test says")
+		"how many schedules to run, like -rapid.checks; 0: the number in the test's code")
 	keepGoingFlag = flag.Bool("hopcheck.keep-going", false, "continue after a failure")
 )
 

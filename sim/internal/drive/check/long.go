@@ -17,7 +17,7 @@ import (
 // The flags for long campaigns.
 var (
 	forFlag        = flag.Duration("hopcheck.for", 0, "run each test for this long, such as 5m")
-	everyFaultFlag = flag.Bool("hopcheck.every-fault", false, "after the table, try every single fault at every event")
+	everyFaultFlag = flag.Bool("hopcheck.every-fault", false, "after the fault table, try each fault at every request and response")
 	workersFlag    = flag.Uint("hopcheck.workers", 0, "how many worker processes run a long test; 0: one for each core")
 	shardFlag      shard.Shard
 )

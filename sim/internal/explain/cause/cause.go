@@ -104,8 +104,7 @@ var All = []Cause{
 	{ReusesFileName, "Give each file of a table a name that never comes again, not even after a restart, such as a UUID."},
 	{OverwritesCommit, "Put each entry of the log with If-None-Match: *, and take the next version after the status 412. " +
 		"A check before the PUT is not enough."},
-	{OverwritesRows, "Append, or merge by the ID of the record. Overwrite a table or a partition only with all rows of the version " +
-		"on which the commit builds."},
+	{OverwritesRows, "Append, or merge by the ID of the record. If you overwrite a table or a partition, include all its current rows."},
 	{NewCheckpoint, "Give the query the same checkpointLocation at each start, and keep that folder for as long as the table."},
 	{SharedGroup, "Give each program its own group ID."},
 	{NewGroup, "Use the same group ID at each start, and let a group without a committed offset start at the beginning."},
@@ -116,10 +115,11 @@ var All = []Cause{
 	{StateBehind, "Write each change of the state to a changelog topic, in the transaction of the results."},
 	{KeyCollides, "Make the key from the ID of the event, or from topic, partition and offset together."},
 	{WeakAcks, "Set acks=all in the producer."},
-	{ParksGood, "Count a try, or park a row, only if a server refuses the record itself, as with MESSAGE_TOO_LARGE or the status 400. " +
-		"After a timeout, an outage or a restart, leave the row waiting and try again."},
+	{ParksGood, "Mark a row as failed, or raise its count of tries, only if a server refuses the record itself, " +
+		"as with MESSAGE_TOO_LARGE or the status 400. After a timeout, an outage or a restart, leave the row waiting and try again."},
 	{ConfirmsFirst, "Confirm a position only after the broker has acknowledged each record up to it. If your library confirms by itself, turn that off."},
-	{ResumesLate, "Use a slot that is not temporary, and resume at its confirmed position: start at 0/0, not at the end of the log."},
+	{ResumesLate, "Use a slot that is not temporary, and resume at its confirmed position, not at the end of the log. " +
+		"The start LSN 0/0 asks for that position."},
 	{PassesNumber, "Do not select rows by id > last_id or by time: rows can commit in another order. Select the rows that are not " +
 		"sent yet, and mark or delete each one after the broker has acknowledged it."},
 	{EventFirst, "Insert the event into an outbox in the same transaction as the data, and let a relay send it. Sending it after the commit " +
@@ -135,15 +135,16 @@ var All = []Cause{
 	{GivesUp, "After the last try, exit the process without a commit, or write a dead letter and commit only if that has worked."},
 	{GoesOn, "After an error, do not go on to the next record: try again until it works, exit the process without a commit, " +
 		"or write a dead letter and commit only if that has worked."},
-	{MarkerFirst, "Write the marker in the same transaction as the work. If the work may happen twice, it is enough to write it after the work."},
-	{DualWrite, "Make the second write also for a record that is known, or put it into an outbox in the same transaction as the first."},
-	{ShortMemory, "Keep the marker of a record for as long as the record can come again: until its offset is committed, " +
-		"or longer than the retention of the topic."},
-	{NotIdempotent, "Let a repeated record change nothing: store its ID as a unique key in the same transaction, and skip a known ID " +
-		"(PostgreSQL: ON CONFLICT DO NOTHING; MySQL: catch the error 1062; MongoDB: an upsert), " +
-		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction."},
+	{MarkerFirst, "Write the marker in the same transaction as the work. If repeated work is acceptable, you can write the marker after the work."},
+	{DualWrite, "Make the second write also for a record that is known. Or put that write into an outbox, " +
+		"in the transaction of the first write."},
+	{ShortMemory, "Remember a record's ID until its offset is committed. If the topic may be replayed, " +
+		"remember the ID for longer than the retention of the topic."},
+	{NotIdempotent, "Let a repeated record change nothing. In a database, store its ID as a unique key in the same transaction, " +
+		"and skip a known ID (PostgreSQL: ON CONFLICT DO NOTHING; MySQL: catch the error 1062; MongoDB: an upsert). " +
+		"To a web service, send the ID as the idempotency key. From topic to topic, use a Kafka transaction."},
 	{NoLastCommit, "Finish and commit the current records in the callback for revoked partitions, and at SIGTERM. " +
-		"At SIGTERM, use a context that is not cancelled." + killStillRepeats},
+		"In Go, give the last commit a context that is not cancelled." + killStillRepeats},
 	{MovesBack, "Commit only offsets above the last committed one, and drop those of a partition when it is revoked or lost." + killStillRepeats},
 	{TwoReaders, "Subscribe to the topic in one consumer group. A group ID alone divides nothing if you assign the partitions yourself." +
 		killStillRepeats},
@@ -151,27 +152,27 @@ var All = []Cause{
 	{SkipsOlder, "Send a row only if no older row of its key is unsent. The simplest way is one sender that always takes the oldest rows."},
 	{Overtaken, "After a write has failed, hold back the later records of its key until it has succeeded."},
 	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer."},
-	{StaleFirstTry, "A request can still arrive after its timeout. Let the server refuse an old one: by a version in the data, " +
-		"or by If-Match with the ETag that you have read, and If-None-Match: * for a new object."},
+	{StaleFirstTry, "A request can still arrive after its timeout. Let the server refuse old data by its version. " +
+		"With S3 or HTTP, send If-Match with the ETag that you have read. For a new object, send If-None-Match: *."},
 	{OldLogin, "Log in again before the token expires, and also after the status 401. Or exit the process at that status."},
 	{IdleConnection, "After an error of a connection, open a new one and send the request again. Or close idle connections before the server does."},
 	{SlowPoll, "Take fewer records in each poll, or let the group wait longer than their work takes: raise max.poll.interval.ms."},
 	{Evictions, "Let the group wait longer than the work for one poll takes: raise the rebalance timeout (max.poll.interval.ms), " +
 		"or take fewer records in each poll."},
-	{Poison, "Tell errors of the record from errors of a server. Write such a record to a dead-letter topic, and then commit it."},
+	{Poison, "Distinguish a bad record from a failing server. Write a bad record to a dead-letter topic, and then commit it."},
 	{OneBehind, "Commit the offset of the next record to read: that of the finished record plus 1."},
 	{WaitsAtGap, "Do not expect consecutive offsets. Keep the offsets that were delivered, and commit up to the first of them " +
 		"that is not finished."},
 	{SkipsCommit, "Commit or store the offset of a record also if you skip it."},
-	{SlowStart, "Give it a startup probe that allows for its whole start. If production has one, state that too, " +
+	{SlowStart, "Give it a startup probe that allows for its whole start. If production has one, tell the test, " +
 		"as in --health ':8088/health; startup (threshold=30)'."},
 	{FailedStart, "Exit the process if a step of its start fails, or repeat that step until it works. Take no records before that."},
 	{Stops, "Exit the process when its consumer stops, so that it is started again."},
 	{Stalls, "Exit the process after an error from which it does not recover, so that it is started again."},
-	{Unhandled, "Handle each record that a poll returns before you commit or poll again: also in a poll at the start, and after another " +
-		"record has failed. Seek past none. Or commit only up to the last record that you have handled."},
+	{Unhandled, "Handle each record that a poll returns before you commit or poll again. Do so also in a poll at the start, and after another " +
+		"record has failed. Never seek past an unhandled record. Or commit only up to the last record that you have handled."},
 	{MarkerOfFailedWork, "If the work fails, roll the transaction back, so that its marker goes too. Catch the error outside of the transaction."},
-	{MarksUnsent, "Mark or delete exactly the rows that were sent, by their IDs. A range, or all rows, may have others."},
+	{MarksUnsent, "Mark or delete exactly the rows that were sent, by their IDs. A range of IDs, or the whole table, can include unsent rows."},
 	{OtherRecordsData, "Make a new object for each record of a batch, instead of filling the same one again."},
 	{KeyInParallel, "Give all records of a key to one worker, in their order. A lock for each key is not enough: it does not keep that order."},
 	{LostUpdate, "Compute the new value in the statement, as in SET total = total + 5. Or read the row FOR UPDATE, in the transaction that writes it."},
@@ -184,12 +185,13 @@ var All = []Cause{
 	{FullBatchOnly, "Also finish and commit a batch that is not full: after each poll, or by a timer."},
 	{StateInMemory, "Keep the state in a store, and change it in one transaction with the ID or the offset of the record."},
 	{PartitionError, "A poll can have records of some partitions and errors of others. Handle its records in any case."},
-	{DropsLate, "One partition can fall minutes behind the others. Measure how late a record is within its own partition, or by the " +
-		"slowest one. Write a record that is still too late to a dead-letter topic."},
-	{KeyMoves, "Choose the partition from the key and the number of all partitions, also of those without a leader. Then wait for that partition."},
+	{DropsLate, "One partition can fall minutes behind the others. Measure how late a record is within its own partition, or against the " +
+		"time of the slowest partition. Write a record that is still too late to a dead-letter topic."},
+	{KeyMoves, "Choose the partition from the key and the total number of partitions, including those without a leader. " +
+		"If that partition has no leader, wait."},
 	{ReusesName, "A name that is used again replaces older records. Use names that never come again, not even after a restart: " +
 		"a UUID, or the partition with the first and the last offset. A counter or a date is not enough."},
-	{DeletesOnlyCopy, "A record that is committed is lost with its last copy. Delete that copy only after each write of its content " +
+	{DeletesOnlyCopy, "Kafka does not deliver a committed record again. So delete an old copy only after each write of its content " +
 		"has got a response without an error, also when the program recovers at its start."},
 	{NameFromClock, nameByRecord},
 	{SharedPosition, "A row is skipped if the relay stops between two rows with the same position. Sort and resume by a unique position, " +

@@ -14,7 +14,7 @@ func (p *program) aclCommand() *cobra.Command {
 	var f dataFlags
 	c := &cobra.Command{
 		Use:   "acl USER",
-		Short: "Print the commands that give a user the rights that runs or an audit need",
+		Short: "Print the Kafka ACL commands that let a user test or audit",
 		Long: "Acl prints calls of kafka-acls.sh. It connects to nothing. Runs need rights for names that begin with\n" +
 			worlds.Stem + " alone. With --from, --to or --group, it prints the rights of that audit instead.",
 		Example: "tester\nauditor --from orders --to invoices --group billing",

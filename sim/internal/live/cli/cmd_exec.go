@@ -142,13 +142,13 @@ func (p *program) execCommand() *cobra.Command {
 		"a server of your own. The test already sees topics, S3, its databases and the services of --web")
 	fl.StringVar(&claims, "claim", "", "guarantee to test: at-least-once, at-most-once, exactly-once, in-order, "+
 		"latest-wins, same-state, once-per-event, all-or-nothing, no-poison-pill or no-needless-duplicates, several with commas "+
-		"(default: at-least-once, and same-state for tables without IDs. A rule replaces this default only in sinks "+
-		"where it notices a lost write)")
-	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, unstorable, large, aborted or resent; "+
-		"or the faults hang, adds-partition, wipe (with --state) and, on the real clock, downtime; or retries, to repeat a request that got no response. Several with commas")
+		"(default: at-least-once, and same-state for tables without IDs. If a rule would detect a lost write in a sink, "+
+		"it replaces this default there)")
+	fl.StringVar(&with, "with", "", "what to add, with commas. Unusual records: tombstones, unreadable, unstorable, large, aborted, resent. "+
+		"Faults: hang, adds-partition, wipe (empties --state), downtime (on the real clock). retries repeats a request that got no response")
 	databases.add(fl, &t.Migrate)
 	fl.StringVar(&t.Objects, "objects", "", "`folder` with the objects that S3 has when a run begins. Its subfolders are the buckets")
-	fl.StringVar(&t.Hop.FirstRows, "first-rows", "", "`file` of SQL, or COLLECTION.json, with rows that each ID of the input needs. It can use {id}")
+	fl.StringVar(&t.Hop.FirstRows, "first-rows", "", "`file` of SQL, or COLLECTION.json, with rows that must exist before a run. It is loaded once for each input record, with {id} for its ID")
 	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
 		"the sums that --sink prints can be compared")
 	fl.StringArrayVar(&t.State, "state", nil, "`FOLDER` in which the program keeps state, relative to --dir. Each run and each replica gets its own, empty at first")
@@ -157,7 +157,7 @@ func (p *program) execCommand() *cobra.Command {
 	producerFlags(fl, &t)
 	healthFlag(fl, &t.Hop.Health)
 	services.declare(fl)
-	fl.StringVar(&t.Hop.Topic, "from", "", "topic for --record, or for samples that name none, if the program reads several")
+	fl.StringVar(&t.Hop.Topic, "from", "", "topic that gets the input, if the program reads several and --input names no topic")
 	fl.StringVar(&t.Hop.Group, "group", "", "consumer group to judge, if the program has several")
 	fl.IntVar(&t.Hop.Records, "records", 40, "input records for each topic in a run. The test may send more if the file of samples is long, "+
 		"or if the program commits by a timer")
@@ -165,12 +165,12 @@ func (p *program) execCommand() *cobra.Command {
 	fl.IntVar(&t.Hop.Replicas, "replicas", 1, "processes that run the program, in one group")
 	fl.StringVar(&brokers, "brokers", "", "test on this Kafka cluster, host:port, instead of a broker of its own. The names of "+
 		"topics and groups get a prefix there")
-	fl.BoolVar(&yes, "yes", false, "use brokers of another machine")
+	fl.BoolVar(&yes, "yes", false, "confirm that the test may use brokers on another machine")
 	addStatedDefaults(fl)
 	campaignFlags(fl, &o)
 	fl.Var(&o.Shard, "shard", "run this part of the fault table, and write its result for live merge")
 	fl.Uint64Var(&o.Seed, "seed", 1, "seed for bursts of input, and for the random runs after the table")
-	fl.IntVar(&kills, "kills", 0, "how many runs to make (default: the whole fault table). Each write gets a kill and a refusal, even if that takes more")
+	fl.IntVar(&kills, "kills", 0, "how many runs to make (default: the whole fault table). Each kind of write gets a kill and a refusal, even beyond this limit")
 	c.MarkFlagsMutuallyExclusive("kills", "for")
 	fl.StringVar(&file, "schedule", "", "replay only this saved schedule")
 	fl.StringVar(&t.Out, "out", "exec", "folder for the report, the log, and the files of a run that breaks the guarantee")

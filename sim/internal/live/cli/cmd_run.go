@@ -29,7 +29,7 @@ func (p *program) runCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "run [PACKAGE --run TEST]",
 		Example: "--world landing --for 10m\n--schedule out/landing-1.schedule",
-		Short:   "Run a Go test or a world on real servers, with processes that are killed",
+		Short:   "Run a Go test or a world on real servers, and kill its processes",
 		Long: "Run starts every process of a world as a process of the operating system, kills\n" +
 			"them by SIGKILL at the boundary events that a schedule names or that are drawn\n" +
 			"from the seed, then reads what is really there and judges it by the properties of\n" +
@@ -267,7 +267,7 @@ func (p *program) labCommand() *cobra.Command {
 	f := runFlags{simulated: true}
 	c := &cobra.Command{
 		Use:   "lab",
-		Short: "Show what may be claimed of each hop, with evidence from real servers",
+		Short: "Show the example programs' guarantees on real servers",
 		Long: "Lab plays five schedules, and prints what the servers hold then: two offsets for two sends\n" +
 			"and one for a retried batch; one event at two offsets after a kill;\n" +
 			"one object after a kill between put and commit;\n" +

@@ -71,7 +71,7 @@ func (p *program) up(ctx context.Context, o local.Options) error {
 func (p *program) envCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "env",
-		Short: "Print again the environment that up has printed",
+		Short: "Print the environment variables of the local stack",
 		Long:  "Env prints the variables that lead to the local stack: eval \"$(live env)\".",
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {

@@ -35,7 +35,7 @@ func addProgramStartFlags(fl *pflag.FlagSet, s *exec.StartOptions) {
 func (p *program) withConfig(c *cobra.Command, t *exec.Program, o *runner.Options, several *pipeline) {
 	fl, run := c.Flags(), c.RunE
 	path := fl.String("config", "", "YAML file with flags, the command and its env (default: "+usualConfig+", if no program is named)")
-	fl.StringVar(&several.only, "only", "", "test only this `program` of those in the file")
+	fl.StringVar(&several.only, "only", "", "test only this `program` of the file's pipeline")
 	fl.StringVar(&several.dir, "dir", "", "`folder` in which the command, the build and the migrations run")
 	saved := fl.String("saved", usualSaved, "folder with schedules that run first")
 	_ = fl.SetAnnotation("claim", options.Commas, nil) // these flags exist

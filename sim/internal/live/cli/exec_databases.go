@@ -47,7 +47,7 @@ func (f *databaseFlags) add(fl *pflag.FlagSet, migrate *string) {
 			fl.StringArrayVar(&k.files, k.Flag(), nil, k.Usage)
 		}
 		fl.Uint16Var(&k.port, k.Flag()+"-port", netpolicy.Named(k.Protocol).Ports[0],
-			"`port` of "+k.Protocol+" on localhost, for a program that does not read it from a variable")
+			"`port` of localhost at which the program expects "+k.Protocol)
 		f.kinds = append(f.kinds, k)
 	}
 	fl.StringVar(migrate, "migrate", "", "shell command that runs your migrations, such as 'alembic upgrade head'. It runs once, "+

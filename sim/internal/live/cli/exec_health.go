@@ -12,8 +12,8 @@ import (
 
 func healthFlag(fl *pflag.FlagSet, probe *string) {
 	fl.StringVar(probe, "health", "", "liveness `probe` that restarts the program in production: ':8088/health' for HTTP, ':8088' for TCP, "+
-		"or a shell command. Its times may follow: ':8088/health (period=30s, threshold=10, timeout=5s, grace=1m, delay=2m)', "+
-		"and a startup probe: ':8088/health; startup (threshold=30)'. '(grace=1m)' states only the time after each SIGTERM")
+		"or a shell command. Settings may follow, as in ':8088/health (period=30s, grace=1m)'. "+
+		"For these and for startup probes, run: live help docs/guides/programs.md")
 }
 
 // checkHealth returns an error for a probe that cannot work. takesPort says that each replica gets its own $PORT.

@@ -26,13 +26,13 @@ func (f *inputFlags) add(fl *pflag.FlagSet) {
 	fl.StringVar(&f.record, "record", input.DefaultValue, "value of each record, with {id}, {uuid} or {int} in the place of its ID")
 	fl.StringArrayVar(&f.files, "input", nil, "`[TOPIC=]FILE` with sample records, instead of --record: JSON lines, an array, or the "+
 		"output of kcat -J. A .bin file is one value of any format. Repeat it for each topic")
-	fl.StringArrayVar(&f.lookups, "lookup", nil, "`TOPIC=FILE` with records that the program looks up. They come first, as they are")
-	fl.StringArrayVar(&f.ids, "id", nil, "`[TOPIC=]FIELD` of the samples that gets the ID: order.id, key or header:NAME, several "+
-		"with commas (default id)")
-	fl.StringArrayVar(&f.entities, "entity", nil, "`[TOPIC=]FIELD` that the events of one entity share, such as order_id. Samples "+
-		"with the same value get the same ID and key, and come in their order")
-	fl.StringArrayVar(&f.keys, "key", nil, "`[TOPIC=]KEY` of each record: {id}, user-{n}, {.field}, long:{id} or null "+
-		"(default: that of the sample, or key-{n})")
+	fl.StringArrayVar(&f.lookups, "lookup", nil, "`TOPIC=FILE` with records that the program looks up. They are sent first, unchanged")
+	fl.StringArrayVar(&f.ids, "id", nil, "`[TOPIC=]FIELD` of the samples into which the test writes its ID: a path such as order.id, the word key, "+
+		"or header:NAME. Several with commas (default id)")
+	fl.StringArrayVar(&f.entities, "entity", nil, "`[TOPIC=]FIELD` that all events of one entity share, such as the order_id of one order. "+
+		"These events get the same ID and key, and come in their order")
+	fl.StringArrayVar(&f.keys, "key", nil, "`[TOPIC=]KEY` of each record: null, or a text with {id}, {n} (0 to 7 in turn) or {.field} (from the value). "+
+		"long:{id} is binary (default: that of the sample, or key-{n})")
 	fl.StringArrayVar(&f.headers, "header", nil, "`[TOPIC=]NAME=VALUE` of a header of each record, with placeholders as in --key")
 	f.schemas.add(fl)
 }

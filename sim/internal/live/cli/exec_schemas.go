@@ -25,9 +25,9 @@ func (f *schemaFlags) add(fl *pflag.FlagSet) {
 	fl.StringArrayVar(&f.values, "schema", nil, "`[TOPIC=]FILE` with the schema of the values, by which JSON input is encoded: "+
 		"order.avsc, shop.proto#Order, or a JSON Schema")
 	fl.StringArrayVar(&f.keys, "key-schema", nil, "`[TOPIC=]FILE` with the schema of the keys")
-	fl.BoolVar(&f.bare, "bare", false, "records with these schemas do not begin with the ID of a schema registry")
+	fl.BoolVar(&f.bare, "bare", false, "with --schema or --key-schema: the records do not begin with a schema's ID")
 	fl.StringVar(&f.port, "registry", "", "`PORT` at which the program expects its schema registry if it ignores "+
-		"SCHEMA_REGISTRY_URL (default "+usualRegistry+" with --schema), or off")
+		"SCHEMA_REGISTRY_URL (default "+usualRegistry+" with --schema). off: no registry")
 }
 
 // fileAndMessage splits shop.proto#Order.

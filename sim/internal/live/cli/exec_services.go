@@ -16,8 +16,8 @@ type serviceFlags struct {
 }
 
 func (f *serviceFlags) declare(fl *pflag.FlagSet) {
-	fl.StringArrayVar(&f.web, "web", nil, "serve a web `service` of the program: PAYMENTS_URL, localhost:9001 or api.example.com. "+
-		"It answers 200, or add =FILE with responses, or =URL of your mock")
+	fl.StringArrayVar(&f.web, "web", nil, "stub of a web `service` that the program calls: PAYMENTS_URL, localhost:9001 or api.example.com. "+
+		"The stub answers 200. Append =FILE for other responses, or =URL for your own mock")
 }
 
 // apply gives the program its services.

@@ -18,7 +18,7 @@ func (p *program) mergeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "merge FOLDER...",
 		Example: "results",
-		Short:   "Add up the shards of live exec or go test",
+		Short:   "Combine the results of a test that was split into shards",
 		Long:    "Merge gives one verdict and one table. If a shard is missing or ended early, that is never \"held\".",
 		Args:    cobra.MinimumNArgs(1),
 		RunE:    func(_ *cobra.Command, paths []string) error { return merge.Print(p.out, paths, p.json) },

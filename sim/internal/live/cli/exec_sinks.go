@@ -75,7 +75,7 @@ func statementFlags(fl *pflag.FlagSet, hop *hop.Settings) {
 		name, field := cutLast(text)
 		return props.Sink{Name: name, Key: field}, nil
 	})
-	add("link", "SINK=FIELD", "field with an ID that a program has made up for the record, or none", func(text string) (props.Sink, error) {
+	add("link", "SINK=FIELD", "field with an ID that a program has made up for the record. SINK=none turns linking off", func(text string) (props.Sink, error) {
 		name, field := cutLast(text)
 		return props.Sink{Name: name, Link: field}, nil
 	})

@@ -56,7 +56,7 @@ func checkCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "check [SPEC]... [--bug NAME | --bugs] [--set NAME=N]...",
 		Example: "landing\nlanding --bug commit-first",
-		Short:   "Model-check the specifications, and print the shortest counterexample",
+		Short:   "Check the examples' models, and print the shortest counterexample",
 		Long: "A specification is a small state machine that models a program. Check visits\n" +
 			"every state that it can reach within its bounds, and checks its properties.\n" +
 			"With --bug, a property must break, and check prints the shortest steps to that.\n" +

@@ -10,8 +10,8 @@ import (
 func launcherCommands() []*cobra.Command {
 	all := []*cobra.Command{
 		{Use: "init", Short: "Add Hopcheck to the Go module in this folder, and write a first test"},
-		{Use: "test [ARGUMENT]...", Short: "Run go test for simulations, with build flags such as -coverpkg"},
-		{Use: "overlay", Short: "Print the file for go's flag -overlay, for a debugger or an editor"},
+		{Use: "test [ARGUMENT]...", Short: "Run go test with the patches that a simulation needs"},
+		{Use: "overlay", Short: "Print the -overlay path with which a debugger can run simulations"},
 	}
 	for _, c := range all {
 		c.RunE = func(*cobra.Command, []string) error { return exit.Wrong("%s must be the first argument", c.Name()) }

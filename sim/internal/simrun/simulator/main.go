@@ -84,7 +84,7 @@ func eventsCommand() *cobra.Command {
 	var seed uint64
 	c := &cobra.Command{
 		Use:   "events [--lines N] [--seed S]",
-		Short: "Generate a sample input file for --events",
+		Short: "Generate an input file for simrun run --events",
 		Long: "Events prints JSON Lines for --events: course-progress events, with duplicates,\n" +
 			"invalid values, non-ASCII text and timestamps out of order. The same seed gives\n" +
 			"the same lines.",

@@ -17,7 +17,7 @@ var explanations string
 // causes joins the explanation of each cause with its general cure.
 func causes(s *source, p *page) {
 	p.text("# Causes of failures\n\nIf [a failure](../guides/failures.md#the-cause) shows a common mistake, it names one of these causes. " +
-		"This page has the general cure. The failure also prints the exact setting for your client or framework, if its default is to blame.")
+		"This page has the general cure. The failure may print a more exact one, or a setting for your client or framework.")
 	cures := make(map[string]string)
 	for _, c := range cause.All {
 		cures[c.Name] = c.Cure

@@ -64,5 +64,7 @@ func auditReasons(s *source, p *page) {
 		}
 	}
 	p.text("## Reasons of an audit\n`live audit` explains why it has not judged a record. With `--json`, the field `reasons` counts "+
-		"these records by reason. The audit can still pass with %s. These reasons leave it undecided: %s.", code(harmless...), code(undecided...))
+		"these records by reason. The audit can still pass with %s. These reasons leave the audit undecided: %s.\n\n"+
+		"`branch` means output only on another branch of a table. `right` means that the right DescribeConfigs is missing. "+
+		"`doubtful` is a possible duplicate. `earlier` means that a record before `--last` may be the lost one.", code(harmless...), code(undecided...))
 }

@@ -3,11 +3,11 @@ package reference
 import "github.com/hopcheck/hopcheck/props"
 
 func guesses(_ *source, p *page) {
-	p.text("# Guesses of the judge\n\nHopcheck makes these guesses about [your program's output](../explanations/judge.md#the-baseline). " +
-		"To override one, use [the statement](../guides/verdicts.md#statements) in its row. " +
-		"A sink holds results unless a guess gives it another role.")
-	assumed := [][]string{{"If", "Then", "Statement"}}
-	asked := [][]string{{"If", "Then", "Statement"}}
+	p.text("# Guesses of the judge\n\nHopcheck makes these guesses from [the baseline](../explanations/judge.md#the-baseline), its runs without faults. " +
+		"The last column names the Go field that overrides a guess. Most fields also have [a flag](../guides/verdicts.md#statements). " +
+		"`Role` says whether a sink has results (the default), has dead letters, or is ignored.")
+	assumed := [][]string{{"If", "Then", "Override"}}
+	asked := [][]string{{"If", "Then", "Override"}}
 	for _, g := range props.Guesses() {
 		if row := []string{g.If, g.Then, g.Override}; g.Asks {
 			asked = append(asked, row)

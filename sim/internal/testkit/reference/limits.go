@@ -18,9 +18,9 @@ func limits(s *source, p *page) {
 }
 
 func budgets(p *page) {
-	p.text("## Budgets\nA run that exceeds a budget ends the test with status 3, or with 2 if a sample is the reason. The test then has no " +
-		"verdict, unless an earlier run has failed. No flag changes a budget.")
-	rows := [][]string{{"Budget for", "It counts", "Size", "And more"}}
+	p.text("## Budgets\nBudgets keep a test from using up the machine. A run over a budget ends the test with status 3, " +
+		"and a sample over a budget with status 2. The test then has no verdict, unless an earlier run has failed. No flag changes a budget.")
+	rows := [][]string{{"Budget for", "It counts", "Size", "Added to the size"}}
 	for _, b := range budget.All() {
 		var more []string
 		add := func(amount int64, per string) {
@@ -45,9 +45,9 @@ func protocols(s *source, p *page) {
 		names = append(names, serve.text(field(protocol, "Name")))
 		schemes = append(schemes, serve.texts(field(protocol, "Schemes"))...)
 	}
-	p.text("## Servers that a test recognizes\nA test [redirects a connection to its own server](../explanations/reach.md). If it has no such "+
+	p.text("## Servers that a test recognizes\nA test [redirects your program's connections](../explanations/reach.md) to the test's servers. If it lacks a "+
 		"server, it tells you what to add. It recognizes these protocols: %s.", strings.Join(names, ", "))
-	p.text("It knows these URL schemes: %s.", code(schemes...))
+	p.text("In your program's settings, it knows these URL schemes: %s.", code(schemes...))
 }
 
 func refusals(s *source, p *page) {
@@ -63,7 +63,7 @@ func refusals(s *source, p *page) {
 			features = append(features, hop.text(refusal.Elts[0]))
 		}
 	}
-	p.text("## What `live run` refuses\nIt refuses a Go test that writes by Env.Call, or uses one of these: %s. "+
+	p.text("## What `live run` refuses\nThese features of a Go test work only in a simulation: Env.Call for writes, %s. "+
 		"Hop.Date is refused only if the results depend on it. The message says what to do instead.", strings.Join(features, ", "))
 }
 

@@ -14,13 +14,14 @@ import (
 // slowSinks shows what follows from a period and a batch, with examples that the policy computes.
 func slowSinks(p *page) {
 	p.text("## A program that collects records\nThe test measures how often a program flushes, up to %s, and the size of its batch, up to %d "+
-		"records. It then adapts its times and its input, as in these examples for a simulation with two partitions.",
+		"records. It then adapts its times and its input, as in these examples for a simulation with two partitions. "+
+		"A program that writes only full batches gets enough records to flush twice.",
 		inMinutes(probe.LongestPeriod), probe.LargestBatch)
 	periods := [][]string{{"A flush every", "Input comes for", "Faults strike for", "An outage lasts", "Stuck after"}}
 	for _, period := range []time.Duration{5 * time.Minute, time.Hour} {
 		t := policy.Timing{Period: period}
 		periods = append(periods, []string{
-			inMinutes(period), inMinutes(t.InputSpan(0)), inMinutes(t.FaultWindow(0)) + " longer", "at least " + inMinutes(t.Outage(0)),
+			inMinutes(period), inMinutes(t.InputSpan(0)), inMinutes(t.FaultWindow(0)) + " longer than usual", "at least " + inMinutes(t.Outage(0)),
 			inMinutes(t.Patience(engine.LongWait)),
 		})
 	}

@@ -20,8 +20,8 @@ var waits = []struct{ what, dir, name, realDir, realName string }{
 	{what: "a deploy waits for the new process to join its group", dir: engineDir, name: "JoinIn"},
 	{what: "the old and the new process of a deploy then run side by side", dir: engineDir, name: "sideBySide"},
 	{what: "each response is late while a server is `down` with the mode `slow`", dir: engineDir, name: "slowBy"},
-	{what: "a simulation waits for a pool to replace a read-only connection", dir: engineDir, name: "longestLifetime"},
-	{what: "the records that end a window are later than the usual records", dir: hopDir, name: "windowsEndIn"},
+	{what: "after a database failover, a simulation waits for the program to reconnect", dir: engineDir, name: "longestLifetime"},
+	{what: "timestamps jump ahead in the last records, to close event-time windows", dir: hopDir, name: "windowsEndIn"},
 }
 
 const execDir, policyDir, engineDir = "sim/internal/live/exec", "sim/internal/decide/policy", "sim/internal/play/engine"
@@ -31,7 +31,7 @@ const hopDir = "sim/internal/drive/hop"
 func timeouts(s *source, p *page) {
 	p.text("# Timeouts, and how long faults last\n\nThese times are on [the clock of the test](../explanations/clock.md).")
 	of := func(dir, name string) string { return s.in(dir).duration(s.in(dir).declared(name)) }
-	rows := [][]string{{"For how long", "Time", "On the real clock"}}
+	rows := [][]string{{"For how long", "Time", "On the real clock, if different"}}
 	for _, w := range waits {
 		row := []string{w.what, of(w.dir, w.name), ""}
 		if w.realName != "" {
@@ -49,8 +49,8 @@ func timeouts(s *source, p *page) {
 			"[Some programs](../explanations/clock.md#how-long-a-test-waits) get more time",
 		of(engineDir, "LongWait"), exec.duration(twice),
 	}))
-	p.text("`--rest` or `Hop.Rest` changes the time for a program without commits. In `live exec`, a program is not stuck before twice " +
-		"its `--start-timeout` has passed.")
+	p.text("`--rest` or `Hop.Rest` changes the time for a program without commits.\n\n`live exec` waits at least twice " +
+		"the `--start-timeout` before it reports a stuck program.")
 	faultTimes(s, p)
 	slowSinks(p)
 }
@@ -59,7 +59,8 @@ func timeouts(s *source, p *page) {
 func faultTimes(s *source, p *page) {
 	plan := s.in("sim/internal/decide/faultplan")
 	p.text("## How long faults last\n[The fault table](../explanations/campaign.md) tries some [faults](schedules.md#lines-for-faults) with " +
-		"several lengths. `--outage` sets the longest one of `down`, `downtime` and `outage`, and a low value shortens the others. " +
+		"several lengths. If the program is still retrying after the longest `down`, the test also tries 65 minutes. " +
+		"`--outage` sets the greatest length for `down`, `downtime` and `outage`. A low value also shortens the other faults. " +
 		"[On the real clock](../explanations/clock.md#how-long-faults-last), most faults are shorter.")
 	lengths := make(map[string][]ast.Expr) // by verb
 	for _, recipe := range nodes[*ast.CompositeLit](plan) {

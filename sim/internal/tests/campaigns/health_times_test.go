@@ -177,7 +177,7 @@ func TestServiceThatLoadsAfterItHasJoined(t *testing.T) {
 	if r := test(":8088/; startup (threshold=6)"); r.Conclusion.Status != verdict.Held || !strings.Contains(r.Bounds.Lines(), times) {
 		t.Errorf("with its startup probe: %v, %v%s", r.Conclusion, r.Failure, r.Bounds.Lines())
 	}
-	for probe, cure := range map[string]string{":8088/": "state that too", ":8088/; startup (threshold=4)": "Give that probe more time"} {
+	for probe, cure := range map[string]string{":8088/": "If production has one", ":8088/; startup (threshold=4)": "Give that probe more time"} {
 		if f := test(probe).Failure; f == nil || f.Broken[0].Kind() != props.KindStuck || !strings.Contains(f.Story.Text(1000), cure) {
 			t.Errorf("%s: want a stuck program and %q: %v", probe, cure, f)
 		}

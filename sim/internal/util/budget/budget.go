@@ -23,7 +23,7 @@ const ShortestLine = 100
 // The budgets.
 var (
 	Log = Budget{
-		Name: "the log", Counts: "what all processes of a run print, but at least 100 bytes for each line", Unit: Bytes,
+		Name: "the log", Counts: "what all processes of a run print. A line counts as at least 100 bytes", Unit: Bytes,
 		Size: 64 * mib, PerInputRecord: 32 << 10, PerInputByte: 10, PerSecond: mib,
 	}
 	Writes = Budget{
@@ -31,7 +31,7 @@ var (
 		Size: 50_000, PerInputRecord: 500, PerSecond: 5,
 	}
 	Repeats = Budget{
-		Name: "writes for one record", Counts: "the accepted requests that write one ID to one sink. Each byte of the largest input record adds one",
+		Name: "writes for one record", Counts: "the accepted requests that write one ID to one sink. The budget grows by 1 for each byte of the largest input record",
 		Size: 3000, PerInputRecord: 4, PerSecond: 5,
 	}
 	Written = Budget{
@@ -39,11 +39,11 @@ var (
 		Size: 128 * mib, PerInputRecord: 2 * mib, PerInputByte: 10,
 	}
 	Unpacked = Budget{
-		Name: "unpacked data", Counts: "one record, object or output of a command. In a file of an audit, one row or block", Unit: Bytes,
+		Name: "unpacked data", Counts: "one record, object or output of a command such as `--sink`, after decompression. An audit counts each row or block of a file separately", Unit: Bytes,
 		Size: UnpackedBytes,
 	}
 	Batch   = Budget{Name: "a batch", Counts: "one compressed batch of Kafka records, unpacked", Unit: Bytes, Size: 100 * mib}
-	Rows    = Budget{Name: "unpacked rows", Counts: "the rows or lines in one record, object or output of a command", Size: 1_000_000}
+	Rows    = Budget{Name: "unpacked rows", Counts: "the rows or lines in one record, object or output of `--sink`", Size: 1_000_000}
 	Fields  = Budget{Name: "fields", Counts: "the fields with different names in one row, or the words in one line", Size: 10_000}
 	CSVRow  = Budget{Name: "a row of CSV", Counts: "one row, with all its cells", Unit: Bytes, Size: 64 * mib}
 	Layers  = Budget{Name: "layers", Counts: "compressions and encodings around each other", Size: MostLayers}
