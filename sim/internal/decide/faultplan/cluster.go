@@ -16,6 +16,11 @@ var clusterRecipes = ofCluster([]recipe{
 	// A program may check only one result of a batch.
 	{column: refused, level: single, of: writes, faults: "reject $me at $event first", fits: target.hasSeveralPartitions, anyInput: true},
 	{column: refused, level: single, of: writes, faults: "reject $me at $event last", fits: target.hasSeveralPartitions, anyInput: true},
+	// One part of a batch is stored, and the retry of the other goes to a new leader.
+	{
+		column: broker, level: single, of: writes, faults: "broker $me at $event for $time stops",
+		lasts: brokerRestart, short: shortOutage, fits: target.spansBrokers, anyInput: true,
+	},
 
 	{column: broker, level: single, of: writes, faults: "broker $me at $event for $time crashes", lasts: brokerRestart, short: shortOutage, trickles: true},
 	{column: broker, level: extra, of: writes, faults: "broker $me at $answer for $time crashes", lasts: brokerRestart, trickles: true},
@@ -89,6 +94,12 @@ func (t target) produces() bool { return t.Op == "Produce" }
 
 // hasSeveralPartitions reports whether one partition of the request can be refused while another is written.
 func (t target) hasSeveralPartitions() bool { return t.produces() && len(t.Parts) > 1 }
+
+// spansBrokers reports whether three brokers would get the parts of a real process's first write. A simulation has time for the
+// extra recipes and for random runs, which stop brokers too.
+func (t target) spansBrokers() bool {
+	return t.plan.RealTime && t.hasSeveralPartitions() && t.firstAtKafka()
+}
 
 // needsLeaderFault reports whether the fault leader shows something at a Produce that the fault broker does not.
 func (t target) needsLeaderFault() bool {

@@ -2,6 +2,7 @@ package cause
 
 import (
 	"slices"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/trace"
@@ -77,6 +78,30 @@ func producerGivesUp(c *failure) *evidence {
 	}
 	last := c.Steps.Where(func(s *trace.Step) bool { return s.Op == "Produce" }).Last()
 	return shownBy(trace.Steps{last}, "The broker refuses one record, and the producer never sends another.")
+}
+
+var curesForRetryThatSkips = choices{
+	{always, "If a leader moves, the retry of KafkaJS 2.2.4 can leave out a part of a batch, and send still succeeds. " +
+		"Call send once for each message, or create the producer with retry: { retries: 0 } and repeat the whole send yourself."},
+}
+
+// retrySkips finds a send of KafkaJS that one broker has accepted and another has not, and that ends after a pause for a retry.
+// A program that ignores an error goes on at once, or after all retries.
+func retrySkips(c *failure) *evidence {
+	const shortestPause, allRetries = 200 * time.Millisecond, 5 * time.Second
+	l, failed := lossAfterErrors(c)
+	if l == nil || failed.Last().Op != "Produce" || !usesClient(c, l.done.Proc, model.KafkaJS) {
+		return nil
+	}
+	if l.done.At-failed.Last().At < shortestPause || l.done.At-failed.First().At > allRetries {
+		return nil
+	}
+	isOtherPart := func(s *trace.Step) bool { return s.Op == "Produce" && s.Effective() && s.With(l.done) }
+	if !slices.ContainsFunc(c.Run.Steps.After(l.last[0]).Before(l.done), isOtherPart) {
+		return nil
+	}
+	return shownBy(trace.Steps{failed.Last(), l.done}, "%s fails for one partition. The client does not send that part again, and %s.",
+		failed.Last().Name(), l.isDone())
 }
 
 // usesClient looks in all runs. The history of a later round lacks the start of a process, at which a client names itself.

@@ -108,6 +108,7 @@ var rules = []rule{
 	},
 
 	// The record counts as done after an error.
+	{cause: GoesOn, needs: facts{retrySkips}, cures: curesForRetryThatSkips, blamesOwnCode: always},
 	{
 		cause: GivesUp, needs: facts{doneAfterSeveralTries}, unless: facts{skippedAsKnown, ignoresFailedFallback, onlyClientRetries},
 		details: facts{triesMayBeOfClient}, cures: curesAfterTries, secondCauses: choices{{stopsTryingAtSIGTERM, Cancelled}},

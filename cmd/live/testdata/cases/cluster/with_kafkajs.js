@@ -9,7 +9,8 @@ async function main() {
   await Promise.all([producer.connect(), consumer.connect()])
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })
   await consumer.run({
-    eachBatch: ({ batch }) => producer.send({ topic: 'invoices', messages: batch.messages.map(({ value }) => ({ key: value, value })) }),
+    // One send for the whole batch can lose a part of it: see docs/findings/kafkajs.
+    eachBatch: ({ batch }) => Promise.all(batch.messages.map(({ value }) => producer.send({ topic: 'invoices', messages: [{ key: value, value }] }))),
   })
 }
 main()
