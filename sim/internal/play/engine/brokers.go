@@ -137,7 +137,7 @@ func (c *Crossing) meetCoordinator(downs []Down, now time.Duration) {
 		return d.isOfBroker() && d.Node == home && from < until && until <= now && now < until+loadsIn
 	}
 	switch {
-	case c.Cluster.Serving(home) != c.Node:
+	case c.Cluster.Serving(home, 0) != c.Node:
 		c.verdict = boundary.Verdict{Do: boundary.Answer, Code: kerr.NotCoordinator.Message}
 	case c.Event.Op != "Heartbeat" && slices.ContainsFunc(downs, isLoading): // a heartbeat succeeds meanwhile
 		c.verdict = boundary.Verdict{Do: boundary.Answer, Code: kerr.CoordinatorLoadInProgress.Message}

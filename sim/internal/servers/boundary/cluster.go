@@ -26,7 +26,7 @@ type Cluster struct {
 
 // Node is the state of a broker. Its ID is its index in Cluster.Nodes.
 type Node struct {
-	// Replaced says that the next broker leads its partitions and coordinates its groups. Unlisted says that Metadata lacks it.
+	// Replaced says that other brokers lead its partitions and coordinate its groups. Unlisted says that Metadata lacks it.
 	Replaced, Unlisted bool
 	// Moves counts how often these have gone to another broker or come back. It is their leader epoch.
 	Moves int32
@@ -80,10 +80,23 @@ func (l *Life) Home(name string, partition int32) int {
 	return int((crc32.ChecksumIEEE([]byte(strings.TrimPrefix(name, l.prefix))) + uint32(partition)) % uint32(l.nodes))
 }
 
-// Serving returns the node that does the work of another one now.
-func (c Cluster) Serving(home int) int {
+// replicas returns the nodes in the order in which they take over a partition. The partitions of one node go to both others, as in
+// Kafka. So each of the partitions 0 and 1 goes to the leader of the other, which a client may already have sent its request to.
+func (c Cluster) replicas(home int, partition int32) (all []int) {
+	step := 1
+	if partition%2 == 1 {
+		step = len(c.Nodes) - 1
+	}
 	for i := range c.Nodes {
-		if node := (home + i) % len(c.Nodes); !c.Nodes[node].Replaced {
+		all = append(all, (home+i*step)%len(c.Nodes))
+	}
+	return all
+}
+
+// Serving returns the node that has a partition now, or that coordinates a group: see [Life.Home].
+func (c Cluster) Serving(home int, partition int32) int {
+	for _, node := range c.replicas(home, partition) {
+		if !c.Nodes[node].Replaced {
 			return node
 		}
 	}
@@ -116,7 +129,7 @@ func (c *Crossing) refusal(topic string, partition, epoch int32) *kerr.Error {
 		if 0 <= epoch && epoch < c.Cluster.Nodes[home].Moves {
 			return kerr.FencedLeaderEpoch
 		}
-		if c.Cluster.Serving(home) != c.Node {
+		if c.Cluster.Serving(home, partition) != c.Node {
 			return kerr.NotLeaderForPartition
 		}
 	}

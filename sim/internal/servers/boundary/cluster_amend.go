@@ -240,7 +240,7 @@ func (c *Crossing) amendMetadata(resp *kmsg.MetadataResponse) {
 	nodes := c.Cluster.Nodes
 	if nodes != nil && len(resp.Brokers) > 0 {
 		real := resp.Brokers[0]
-		resp.Brokers, resp.ControllerID = nil, int32(c.Cluster.Serving(0))
+		resp.Brokers, resp.ControllerID = nil, int32(c.Cluster.Serving(0, 0))
 		for id, node := range nodes {
 			if !node.Unlisted {
 				resp.Brokers = append(resp.Brokers, kmsg.MetadataResponseBroker{
@@ -264,10 +264,9 @@ func (c *Crossing) amendMetadata(resp *kmsg.MetadataResponse) {
 
 // place gives a partition a replica on each node.
 func (c Cluster) place(p *kmsg.MetadataResponseTopicPartition, home int) {
-	p.Leader, p.LeaderEpoch = int32(c.Serving(home)), c.Nodes[home].Moves
+	p.Leader, p.LeaderEpoch = int32(c.Serving(home, p.Partition)), c.Nodes[home].Moves
 	p.Replicas, p.ISR, p.OfflineReplicas = nil, nil, nil
-	for i := range c.Nodes {
-		id := (home + i) % len(c.Nodes)
+	for _, id := range c.replicas(home, p.Partition) {
 		if p.Replicas = append(p.Replicas, int32(id)); !c.Nodes[id].Replaced {
 			p.ISR = append(p.ISR, int32(id))
 		}
@@ -280,7 +279,7 @@ func (c Cluster) place(p *kmsg.MetadataResponseTopicPartition, home int) {
 func (c *Crossing) amendCoordinators(req *kmsg.FindCoordinatorRequest, resp *kmsg.FindCoordinatorResponse) {
 	move := func(key string, code int16, host string, id, port *int32) {
 		if c.Cluster.Nodes != nil && code == 0 && host != "" {
-			node := c.Cluster.Serving(c.Life.Home(key, 0))
+			node := c.Cluster.Serving(c.Life.Home(key, 0), 0)
 			*id, *port = int32(node), c.Life.portOf(node, host, *port)
 		}
 	}
