@@ -189,14 +189,32 @@ const Wipe = scenario.Wipe
 // same headers and the same body. Claim [ExactlyOnce] to test an idempotency key.
 const Retries = hop.Retries
 
-// Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog",
-// "flood", "quiet" and "gaps" (offset gaps), and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
-// "read-only", "closed-port", "partial-bulk", "hangs", "throttled" and "unauthorized" are the faults with these words. "partial" is a
-// database that applies only the first writes of a call. "fencing" is a final error for the commit of a transaction, as after its timeout.
-// "tombstones" leaves out those that samples or a compacted topic would bring. "start" is a server that is down while the program
-// starts, and "each-record" the faults for the writes of each record. "lull" is the kill after a commit past the end of the log, which
-// then only gets a warning. "midnight" is the end of a day between a delivery and its repetition. "partial-batch" accepts that a program
-// which flushes only by size leaves its last records waiting. "recovery" is a fault for a process that has restarted or taken over.
-// "late-response" is a write or commit that succeeds, but whose response is delayed.
-// Without can also name the untested cells in a row of the table, as the verdict prints them, and a topic that gets no input: "topic:refunds".
+// Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog", "flood",
+// "quiet" and "gaps" (offset gaps), and the faults with the words "read-only", "closed-port", "partial-bulk", "hangs", "throttled"
+// and "unauthorized". The others are:
+//
+//	rejection       a write gets a final error, such as INVALID_RECORD or the status 400
+//	partial         a database applies only the first writes of a call
+//	fencing         the commit of a transaction gets a final error, as after its timeout
+//	tombstones      those that samples or a compacted topic would bring
+//	start           a server is down while the program starts
+//	each-record     the faults for the writes of each record
+//	lull            the kill after a commit past the end of the log. Such a commit then only gets a warning
+//	midnight        a day ends between a delivery and its repetition
+//	partial-batch   a program that flushes only by size leaves its last records waiting
+//	recovery        a fault for a process that has restarted or taken over
+//	late-response   a write or a commit succeeds, but its response is delayed
+//	new-group       a group has no offsets yet, so it may start at the end
+//	poison          a server refuses one record each time that it comes
+//	leaderless      some partitions have no leader for minutes
+//	partial-topic   some partitions refuse each request for minutes
+//	denied          a right is missing, as for a topic
+//	trickle         input goes on during the faults of brokers and partitions, and after them
+//	wide            each topic has 24 partitions
+//	narrow          each topic has one partition, so a replica gets none
+//	hot-partition   all records of a flood go to one partition
+//	near-limit      a large record only just fits into its topic
+//
+// Without can also name the untested cells in a row of the fault table, as the verdict prints them. "topic:refunds" is a topic that
+// gets no input, and "empty:blocked_users" a table or a bucket in which the program finds nothing.
 func Risks() []string { return scenario.Risks() }

@@ -27,33 +27,7 @@ const (
 	LateResponseRisk = "late-response"
 )
 
-// Risks returns what Without of a Hop or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog", "flood",
-// "quiet" and "gaps" (offset gaps), and the faults with the words "read-only", "closed-port", "partial-bulk", "hangs", "throttled"
-// and "unauthorized". The others are:
-//
-//	rejection       a write gets a final error, such as INVALID_RECORD or the status 400
-//	partial         a database applies only the first writes of a call
-//	fencing         the commit of a transaction gets a final error, as after its timeout
-//	tombstones      those that samples or a compacted topic would bring
-//	start           a server is down while the program starts
-//	each-record     the faults for the writes of each record
-//	lull            the kill after a commit past the end of the log. Such a commit then only gets a warning
-//	midnight        a day ends between a delivery and its repetition
-//	partial-batch   a program that flushes only by size leaves its last records waiting
-//	recovery        a fault for a process that has restarted or taken over
-//	late-response   a write or a commit succeeds, but its response is delayed
-//	new-group       a group has no offsets yet, so it may start at the end
-//	poison          a server refuses one record each time that it comes
-//	leaderless      some partitions have no leader for minutes
-//	partial-topic   some partitions refuse each request for minutes
-//	denied          a right is missing, as for a topic
-//	trickle         input goes on during the faults of brokers and partitions, and after them
-//	wide            each topic has 24 partitions
-//	narrow          each topic has one partition, so a replica gets none
-//	hot-partition   all records of a flood go to one partition
-//	near-limit      a large record only just fits into its topic
-//
-// Without can also name the untested cells in a row of the fault table, a topic or an empty store: see [IsRisk].
+// Risks returns what Without of a Hop or a [World] can name. sim.Risks explains each name. See also [IsRisk].
 func Risks() []string {
 	ofCluster := append(schedule.Shapes(), schedule.Leaderless, schedule.PartialTopic, schedule.Denied, schedule.Trickle)
 	return append(append(schedule.VerbNames(), ofCluster...), RejectionRisk, schedule.Bursts, schedule.Backlog, schedule.Flood,

@@ -191,7 +191,7 @@ var All = []Cause{
 		"If that partition has no leader, wait."},
 	{ReusesName, "A name that is used again replaces older records. Use names that never come again, not even after a restart: " +
 		"a UUID, or the partition with the first and the last offset. A counter or a date is not enough."},
-	{DeletesOnlyCopy, "Kafka does not deliver a committed record again. So delete an old copy only after each write of its content " +
+	{DeletesOnlyCopy, "A committed record does not come again. So delete an old copy only after each write of its content " +
 		"has got a response without an error, also when the program recovers at its start."},
 	{NameFromClock, nameByRecord},
 	{SharedPosition, "A row is skipped if the relay stops between two rows with the same position. Sort and resume by a unique position, " +
