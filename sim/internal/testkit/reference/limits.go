@@ -34,7 +34,7 @@ func budgets(p *page) {
 		rows = append(rows, []string{b.Name, b.Counts, b.Unit.Text(b.Size), strings.Join(more, ", ")})
 	}
 	p.table(rows)
-	p.text("The disk counts as full if `--out`, the temporary folder or the folder of a database has less than %s of free space.",
+	p.text("A test also stops if `--out`, the temporary folder or the folder of a database has less than %s of free space.",
 		budget.Bytes.Text(budget.LeastFree))
 }
 
