@@ -36,7 +36,7 @@ type Description struct {
 	First *engine.First `json:",omitempty"`
 	// Pause is the longest time before a write in a simulation without faults, if the program writes after its last commit.
 	Pause time.Duration
-	// StartsAtBeginning says that a simulation has shown that of a group without offsets.
+	// StartsAtBeginning says that in a simulation, a group without offsets has read its topic from the beginning.
 	StartsAtBeginning bool
 	// Input says which situations the test can have.
 	Input policy.InputProfile

@@ -40,8 +40,8 @@ func StartOf(h *model.History) []string {
 	return s.Start
 }
 
-// MayStartAtEnd reports whether a run without committed offsets leaves that open. A client that asks for both ends of an empty
-// partition does not show there which one it takes.
+// MayStartAtEnd reports whether a run without committed offsets fails to show a start at the beginning. A client that asks for both
+// ends of an empty partition does not show there which one it takes.
 func MayStartAtEnd(withoutOffsets *model.History) bool {
 	return !slices.Equal(StartOf(withoutOffsets), []string{"beginning"})
 }
