@@ -1,8 +1,9 @@
 package model
 
 import (
-	"fmt"
 	"iter"
+	"strconv"
+	"strings"
 )
 
 // HTTPRequests stands for the input topic of a program whose input is HTTP requests. No real topic can have this name.
@@ -37,7 +38,10 @@ func Inputs(h *History, topic string) iter.Seq[Entry] {
 // InSequence returns the place of an HTTP request or its answer in a sequence of requests with one ID, such as 2 of 3.
 // A single request is 1 of 1.
 func (e *Event) InSequence() (nth, of int) {
-	if _, err := fmt.Sscanf(e.Key, "%d/%d", &nth, &of); err != nil || nth < 1 || nth > of {
+	before, after, _ := strings.Cut(e.Key, "/")
+	nth, _ = strconv.Atoi(before) // 0 if it is no number
+	of, _ = strconv.Atoi(after)
+	if nth < 1 || nth > of {
 		return 1, 1
 	}
 	return nth, of

@@ -17,6 +17,7 @@ type turn struct {
 	n, event, run, before int  // the record, the event of its entity, the run, and how many records the program has had
 	judged, fault         bool // it is the run that is judged, and its record 2
 	wrong                 bool // the fault has struck, and this is the wrong program
+	repeats               bool // a script's lines for the first eight records are also for each further eight
 
 	key string // of the records that it produces
 
@@ -33,6 +34,7 @@ type made struct {
 	strikes  model.Kind // default: a fault
 	overlaps bool       // a further run without faults is like the first, and the second has two replicas
 	keyed    bool       // the records 2 and 5 have the key "cy"
+	records  int        // of a whole run. Default: 8
 }
 
 func (t turn) id() string { return fmt.Sprint(100 + t.n) }
@@ -104,7 +106,7 @@ var steps = []string{"created", "paid", "shipped"}
 // history returns a run with some of the records. An entity has three events, of which the second one is in a topic of Joins.
 func (m made) history(t turn, from, to int) *model.History {
 	t.h, t.logs, t.objects = new(model.History), map[string]*model.Event{}, map[string]model.Event{}
-	t.lags = map[string]int64{}
+	t.lags, t.repeats = map[string]int64{}, m.records > 0
 	topics, wrong := []string{m.Topic}, t.wrong
 	if m.Entities {
 		topics = []string{m.Topic, cmp.Or(cmp.Or(m.Joins...), m.Topic), m.Topic}
@@ -150,11 +152,12 @@ func (m made) test(wrong bool, stated ...props.Correction) (props.Delivery, *mod
 			m.Sinks = append(m.Sinks, c.Sink)
 		}
 	}
-	runs := []*model.History{m.history(turn{}, 0, 8), m.history(turn{run: 1}, 0, 8), m.history(turn{}, 0, 4)}
+	n := cmp.Or(m.records, 8)
+	runs := []*model.History{m.history(turn{}, 0, n), m.history(turn{run: 1}, 0, n), m.history(turn{}, 0, n/2)}
 	if m.overlaps {
 		runs[1].Append(model.Event{Proc: "a/1", Life: 1, Kind: model.Start})
 		runs = append(runs, runs[0])
 	}
-	m.Reference = m.LearnWithTail(m.history(turn{}, 4, 8), runs...)
-	return m.Delivery, m.history(turn{judged: true, wrong: wrong}, 0, 8)
+	m.Reference = m.LearnWithTail(m.history(turn{}, n/2, n), runs...)
+	return m.Delivery, m.history(turn{judged: true, wrong: wrong}, 0, n)
 }

@@ -15,10 +15,10 @@ import (
 func scripted(text string) func(turn) {
 	return func(t turn) {
 		lines := strings.Split(" "+text, " | ")
-		line := lines[0]
+		line, record := lines[0], choose(t.repeats, t.n%8, t.n)
 		for _, other := range lines[1:] {
 			when, instead, _ := strings.Cut(other, ":")
-			for _, n := range []string{fmt.Sprint(t.n), fmt.Sprintf("%d.%d", t.n, t.event)} {
+			for _, n := range []string{fmt.Sprint(record), fmt.Sprintf("%d.%d", record, t.event)} {
 				if when == n && t.judged || when == "*"+n || when == "b"+n && t.run == 1 {
 					line = instead
 				}

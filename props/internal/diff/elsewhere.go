@@ -27,17 +27,21 @@ func (o Outcome) Unmoved() bool {
 	})
 }
 
-// MovedTo reports whether a sink has a record whose result the program has read and removed, as a compaction does.
-func MovedTo(k *sink) bool {
-	wasMoved := func(r *row) bool {
-		isRemovedResult := r.Style == observe.Object && r.Replaced && r.Slot.Removed > 0 && k.Run.Of(r).Role == baseline.Results
-		return isRemovedResult && k.Run.Saw(func(e *model.Event) bool {
-			return e.Kind == model.Return && e.Op == "get" && e.Key == r.Place && e.Err == ""
-		})
+// MovedTo returns the sinks that have a record whose result the program has read and removed, as a compaction does.
+func MovedTo(run *baseline.Run) []*sink {
+	wasRead := make(map[string]bool) // by the key of an object
+	for e := range run.Events {
+		if e.Kind == model.Return && e.Op == "get" && e.Err == "" {
+			wasRead[e.Key] = true
+		}
 	}
-	return list.Any(k.Rows, func(r *row) bool {
+	wasMoved := func(r *row) bool {
+		return r.Style == observe.Object && r.Replaced && r.Slot.Removed > 0 && run.Of(r).Role == baseline.Results && wasRead[r.Place]
+	}
+	ofMovedRecord := func(r *row) bool {
 		return list.Any(r.Of, func(rec *record) bool { return list.Any(rec.Rows, wasMoved) })
-	})
+	}
+	return list.Filter(run.Sinks, func(k *sink) bool { return list.Any(k.Rows, ofMovedRecord) })
 }
 
 // Aside returns a sink that is named like "parked" and has an unexpected row of the record, or nil. It does not get the role of dead

@@ -7,7 +7,6 @@ package excuse
 import (
 	"cmp"
 	"slices"
-	"sync"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/baseline"
@@ -100,9 +99,7 @@ type Verdict struct {
 	Withheld []*diff.Diff
 
 	complete bool // it has all the rows that it must have
-	waiting  map[string]string
-	// unreadable are the sinks that may have rows which were not found. All records of a run share it.
-	unreadable func() []*sink
+	*runFacts
 }
 
 // Records judges each record. It returns nil if the sinks were not read at the end, or if none has IDs.
@@ -110,12 +107,9 @@ func Records(run *baseline.Run) []*Verdict {
 	if !run.Audit.Ran() || !run.Plain && run.Results == nil {
 		return nil
 	}
-	waiting, shares := run.Waiting(), diff.Shares(run)
-	unreadable := sync.OnceValue(func() []*sink {
-		return list.Filter(run.Sinks, func(k *sink) bool { return k.Unread+k.Unreadable(false) != "" })
-	})
+	facts, shares := factsOf(run), diff.Shares(run)
 	return list.Map(run.Records, func(rec *observe.Record) *Verdict {
-		v := &Verdict{Outcome: diff.Of(run, rec), waiting: waiting, unreadable: unreadable}
+		v := &Verdict{Outcome: diff.Of(run, rec), runFacts: facts}
 		optional := run.Filters || rec.Class == model.InputUnstorable && run.Has(rec.Class)
 		v.Filtered = optional && run.Exact() && v.Want.Rows == nil
 		v.Unknown = list.Any(run.Sinks, func(k *sink) bool {
@@ -192,11 +186,11 @@ func (v *Verdict) ask(condition bool, why Reason, k *sink, d *diff.Diff) bool {
 }
 
 // deadIn returns the reason for a question about a sink that has dead letters only by a guess.
-func deadIn(k *sink) Reason {
+func (f *runFacts) deadIn(k *sink) Reason {
 	switch {
 	case k.IsState():
 		return Parked
-	case diff.MovedTo(k):
+	case slices.Contains(f.movedTo(), k):
 		return Moved
 	}
 	return DeadLetters

@@ -93,7 +93,7 @@ func onItsWay(v *Verdict, d *diff.Diff) bool {
 // repeatedByGuess: one of the sinks may have no results and no dead letters.
 func repeatedByGuess(v *Verdict, d *diff.Diff) bool {
 	return list.Any([]*sink{d.Sink, v.Run.Of(d.Rows[0])}, func(k *sink) bool {
-		return v.ask(k.Guessed(baseline.DeadLetters), deadIn(k), k, d) || v.ask(isLog(k), Log, k, d)
+		return v.ask(k.Guessed(baseline.DeadLetters), v.deadIn(k), k, d) || v.ask(isLog(k), Log, k, d)
 	})
 }
 
@@ -132,7 +132,7 @@ func deadLetter(v *Verdict, d *diff.Diff) bool {
 		return false
 	}
 	guessed := list.All(v.Dead, func(r *row) bool { return v.Run.Of(r).Guessed(baseline.DeadLetters) })
-	v.ask(guessed && d.Kind == diff.Lacks && v.Run.Due(v.Record), deadIn(v.Run.Of(v.Dead[0])), v.Run.Of(v.Dead[0]), d)
+	v.ask(guessed && d.Kind == diff.Lacks && v.Run.Due(v.Record), v.deadIn(v.Run.Of(v.Dead[0])), v.Run.Of(v.Dead[0]), d)
 	return true
 }
 
@@ -231,7 +231,7 @@ func alsoWithoutFaults(v *Verdict, d *diff.Diff) bool {
 	if !run.Exact() || run.StatedResultsOf(v.Record) != nil || v.Dropped || v.Class != "" {
 		return false
 	}
-	never := v.Want.Rows == nil && !v.writeFailed() && (v.Response != nil || v.Fetches() != nil)
+	never := v.Want.Rows == nil && !v.failedWrites()[v.ID] && (v.Response != nil || v.Fetches() != nil)
 	if k == nil { // a database also gets an ID in a condition, or in an insert that it is meant to skip
 		return v.ask(never && list.All(v.Requests, func(r *row) bool { return r.Stored }), Skipped, nil, d)
 	}
@@ -249,16 +249,6 @@ func (v *Verdict) overwrittenIn(d *diff.Diff) (in *sink) {
 	}
 	shared := func(r *row) bool { return r.Style == observe.Table && (r.ID == "" || !strings.Contains(r.Key, r.ID)) }
 	return cmp.Or(list.Find(v.Run.Results, func(k *sink) bool { return v.Requests != nil && !k.Stated.Latest && list.Any(k.Rows, shared) }), in)
-}
-
-// writeFailed reports whether the run has no fault, and a write with the ID of the record has failed.
-func (v *Verdict) writeFailed() bool {
-	has := func(p model.Part) bool { return list.Any(p.Records, func(r model.Record) bool { return r.ID == v.ID }) }
-	return !v.Run.Faulty() && v.Run.Saw(func(e *model.Event) bool {
-		refused := e.Err != "" || e.Outcome == model.NotDone || list.Any(e.Parts, func(p model.Part) bool { return p.Err != "" })
-		writes := e.Kind == model.Reply && e.Op == "Produce" || e.Kind == model.Return && e.Meaning().Does != model.Reads
-		return writes && refused && list.Any(e.Parts, has)
-	})
 }
 
 func setAside(v *Verdict, d *diff.Diff) bool {

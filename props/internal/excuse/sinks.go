@@ -111,11 +111,15 @@ func aboutValues(run *baseline.Run) (all []*Question) {
 			all = append(all, valuesIn(k)...)
 		}
 	}
-	for i := 0; detours != nil && i < len(all); i++ {
-		all[i] = &Question{Reason: Fallback, Sink: detours[0], Value: all[i].Value, About: []string{all[i].About[0], Totals, Values}}
-		if detours[0].Role == baseline.DeadLetters {
-			all[i].Reason = deadIn(detours[0])
-		}
+	if detours == nil {
+		return all
+	}
+	why := Fallback
+	if detours[0].Role == baseline.DeadLetters {
+		why = factsOf(run).deadIn(detours[0])
+	}
+	for i, q := range all {
+		all[i] = &Question{Reason: why, Sink: detours[0], Value: q.Value, About: []string{q.About[0], Totals, Values}}
 	}
 	return all
 }

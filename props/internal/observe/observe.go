@@ -24,6 +24,7 @@ type Run struct {
 	Responses []*Row // to HTTP requests that are input. They are in no sink, but may have IDs that the program has made up
 
 	in       Input
+	faulty   bool
 	slots    map[address]*Slot
 	fields   map[model.Position]Fields
 	fetches  map[model.Position][]Fetch
@@ -45,6 +46,7 @@ func Read(h *model.History, in Input, servers Servers) *Run {
 	run.Unfinished = run.First(func(e *model.Event) bool {
 		return e.Kind == model.Alert && e.Proc == "" && (e.Op == model.NotDrained || e.Op == model.EndedEarly)
 	})
+	run.faulty = run.Saw(func(e *model.Event) bool { return e.Kind.Injected() })
 	run.readRequests()
 	run.readRecords()
 	run.readKin()

@@ -157,7 +157,12 @@ func (rec *Record) SameKey() []*Record { return rec.run.ByKey[rec.PartitionKey()
 
 // Later reports whether a later record with its key fits.
 func (rec *Record) Later(fits func(*Record) bool) bool {
-	return list.Any(rec.SameKey(), func(other *Record) bool { return other.Offset > rec.Offset && fits(other) })
+	for _, other := range slices.Backward(rec.SameKey()) { // it is usually the last one, and a key may have thousands
+		if other.Offset > rec.Offset && fits(other) {
+			return true
+		}
+	}
+	return false
 }
 
 // LastOfKey reports whether no later record has its key.

@@ -49,4 +49,4 @@ func (run *Run) reject(request *model.Event) {
 }
 
 // Faulty reports whether a fault has struck.
-func (run *Run) Faulty() bool { return run.Saw(func(e *model.Event) bool { return e.Kind.Injected() }) }
+func (run *Run) Faulty() bool { return run.faulty }
