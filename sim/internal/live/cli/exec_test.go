@@ -37,6 +37,8 @@ func consume(how string) error {
 		return serveAsMock()
 	case "elsewhere":
 		select {}
+	case "only connects":
+		return connectAndWait(servers)
 	}
 	if habits, ok := strings.CutPrefix(how, "habits "); ok {
 		return withHabits(servers, strings.Fields(habits))
@@ -315,6 +317,29 @@ func TestExecRight(t *testing.T) {
 				t.Errorf("status %d, %+v, %s", status, l, stderr)
 			}
 		})
+	}
+}
+
+// connectAndWait is a program that never gets beyond its first requests.
+func connectAndWait(servers string) error {
+	client, err := kgo.NewClient(kgo.SeedBrokers(servers))
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	if err := client.Ping(context.Background()); err != nil {
+		return err
+	}
+	time.Sleep(24 * time.Hour)
+	return nil
+}
+
+func TestExecNamesStartTimeout(t *testing.T) {
+	effort.WholeOnly(t)
+	t.Parallel()
+	_, stderr, status := runExec(t, consumerThat(t, "only connects"), "--start-timeout", "10s")
+	if want := "still running after 10s. If it needs longer to start"; status != exit.NotRun || !strings.Contains(stderr, want) {
+		t.Errorf("status %d: %q is not in %q", status, want, stderr)
 	}
 }
 

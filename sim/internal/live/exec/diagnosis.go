@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,7 +63,7 @@ func (d StartupDiagnosis) Explain(err error) string {
 	if d.env.crossRun.sinkHasStaleRows.Load() {
 		text += "\n" + staleRowsQuestion
 	}
-	text += run.advisor.describeRun(run.output, run.advisor.httpInputAdvice())
+	text += run.advisor.describeRun(run.output, cmp.Or(run.advisor.httpInputAdvice(), run.slowStartAdvice()))
 	run.output = run.advisor.errorLinesOrAllOutput(run.output) // so DiagnoseMissingSettings rests on the same lines
 	return text + guessLines(d.env.config.Guesses)
 }

@@ -41,6 +41,17 @@ func (r *discoveryRun) checkConnectedToKafka() error {
 	return nil
 }
 
+// slowStartAdvice is for a program that has connected to Kafka, and whose time to start was over before it read a topic.
+func (r *discoveryRun) slowStartAdvice() string {
+	a := r.progress.activity
+	isStarting := !r.setup.hasInput() && len(a.connectedReplicas) > 0 && len(a.topicsRead) == 0 && a.exitCount == 0
+	if !isStarting || !slices.ContainsFunc(r.History.Events(), func(e model.Event) bool { return e.Op == model.NotDrained }) {
+		return ""
+	}
+	return fmt.Sprintf("It was still running after %v. If it needs longer to start, as on a busy machine, add a longer --start-timeout",
+		r.setup.startOptions.startTimeout())
+}
+
 // checkUsesDatabases returns an error if a program works without the database of its run. A verdict would leave out its
 // tables, and it may be writing to another server.
 func (r *discoveryRun) checkUsesDatabases() error {
