@@ -218,14 +218,15 @@ func (f *faultTableFiller) countRunAndNoteFinding(s schedule.Schedule, res *simu
 	builder := f.reportBuilder
 	report := builder.report
 	leaderLostWrite := weakAcks(res.History) != ""
+	cause := knownCause(s, res.History)
 	switch {
 	case f.finding != nil: // the first finding stays
 		builder.addRun(s, res)
-	case knownCause(s, res.History) != "" && breaksProperty(res, builder.targetProperty):
+	case cause != "" && breaksProperty(res, builder.targetProperty):
 		builder.addRun(s, res)
 		if !table.hasFailedWith(s.Input) {
 			table.inputFailures = append(table.inputFailures, newFinding(s, res, builder.targetProperty, report.Schedules))
-			f.player.logProgressMessage("the test will fail. " + knownCause(s, res.History) + " It goes on, to find other problems")
+			f.player.logProgressMessage("the test will fail. " + cause + " It goes on, to find other problems")
 		}
 	case leaderLostWrite && breaksProperty(res, builder.targetProperty):
 		builder.addRun(s, res)

@@ -93,6 +93,22 @@ func (o orders) bill(e orderEvent) error {
 	return o.send("invoices", invoice)
 }
 
+// thank writes only for the event in the middle, and nothing of that event but its ID.
+func (o orders) thank(e orderEvent) error {
+	if e.Type != "paid" {
+		return nil
+	}
+	return o.send("mails", orderEvent{OrderID: e.OrderID, Type: "thanks"})
+}
+
+// greet writes to the topic of thank for the first event too.
+func (o orders) greet(e orderEvent) error {
+	if e.Type == "created" {
+		return o.send("mails", e)
+	}
+	return o.thank(e)
+}
+
 // orSetAside makes a dead letter of an event whose result Kafka refuses.
 func (o orders) orSetAside(do func(orderEvent) error) error {
 	return o.each(func(e orderEvent) error {
@@ -204,6 +220,16 @@ func TestEntities(t *testing.T) {
 		"loses what it has looked up": {
 			handle: func(o orders) error { return o.each(unlessPaid(o.bill)) }, broken: "lost/orders",
 			says: []string{"no effect in topic invoices (event 2 of 3 of its entity)", "cause: goes on after an error"},
+		},
+		"thanks": {handle: func(o orders) error { return o.orSetAside(o.thank) }, hop: sim.Hop{Sinks: notices}},
+		"loses its thanks": {
+			handle: func(o orders) error { return o.each(unlessPaid(o.thank)) }, broken: "lost/orders",
+			says: []string{"(event 2 of 3 of its entity)", "cause: goes on after an error"},
+		},
+		"greets and thanks": {handle: func(o orders) error { return o.orSetAside(o.greet) }, hop: sim.Hop{Sinks: notices}},
+		"greets, and loses its thanks": {
+			handle: func(o orders) error { return o.each(unlessPaid(o.greet)) }, broken: "lost/orders",
+			says: []string{"(event 2 of 3 of its entity)", "cause: goes on after an error"},
 		},
 		"loses one type": {
 			handle: func(o orders) error { return o.each(unlessPaid(o.route)) }, hop: sim.Hop{Sinks: notices}, broken: "lost/orders",
