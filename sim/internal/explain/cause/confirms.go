@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -68,6 +69,28 @@ func resumesLate(c *failure) *evidence {
 		return nil
 	}
 	return shownBy(trace.Steps{start, write}, "The next replication stream begins after this change, although %s has not succeeded.", write.Name())
+}
+
+// stopsConfirming finds a relay that lives on after a failed send, and that soon neither sends nor confirms any more. Sends that were
+// under way may still succeed, so [stalls] sees no error after its last progress.
+func stopsConfirming(c *failure) *evidence {
+	write := c.Missing().First()
+	if write == nil || !fromLog(c, write) || !slices.ContainsFunc(c.Usual.Steps, confirms) || slices.ContainsFunc(c.Steps, confirms) {
+		return nil
+	}
+	end := endOfWait(c.Run)
+	for _, own := range survivors(c.Run, write) {
+		failures := own.Like(write).Where((*trace.Step).Failed)
+		failed := cmp.Or(failures.Where(func(s *trace.Step) bool { return s.Concerns(c.Record) }).Last(), failures.Last())
+		if failed == nil || end-failed.At < silence {
+			continue
+		}
+		goesOn := func(s *trace.Step) bool { return s.At-failed.At > silence/2 && (s.Op == write.Op || confirms(s)) }
+		if !slices.ContainsFunc(own, goesOn) {
+			return shownAsStall(failed, write, end)
+		}
+	}
+	return nil
 }
 
 func streams(s *trace.Step) bool { return s.Op == replication.Stream && s.Named }

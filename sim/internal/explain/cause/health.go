@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/explain/trace"
 )
 
@@ -14,7 +15,10 @@ func (f *Finding) addHealthCheck(r *trace.Run) {
 		return
 	}
 	lastResult := r.LastEvent(func(e *model.Event) bool { return e.Op == model.Healthy || e.Op == model.Unhealthy })
+	step := f.Steps.First()
 	switch {
+	case step != nil && props.HopOf(step.Proc) == "relay" && r.Hop.Pipeline == nil: // --health is only for the program
+		f.Cure += " If a liveness probe restarts the relay in production, test both programs as a pipeline, and state the probe there."
 	case lastResult == nil:
 		f.Cure += " If a liveness probe restarts it in production, state that by --health or Hop.Health."
 	case lastResult.Op == model.Healthy:

@@ -185,7 +185,7 @@ var rules = []rule{
 	{cause: Stalls, needs: facts{isStuck, producerGivesUp}, cures: curesForProducerThatGivesUp},
 	{cause: FailedStart, needs: facts{anyOf(isStuck, lacksEffect), failedStart}},
 	{cause: Stops, needs: facts{isStuck, stops}, cures: curesForStoppedConsumer},
-	{cause: Stalls, needs: facts{anyOf(isStuck, lacksEffect), stalls}, cures: curesForStall},
+	{cause: Stalls, needs: facts{anyOf(isStuck, lacksEffect), anyOf(stalls, stopsConfirming)}, cures: curesForStall},
 	{cause: Stops, needs: facts{isStuck, leavesAtEnd}, cures: curesForStoppedConsumer},
 	{cause: DropsPoll, needs: facts{isStuck, firstPollGetsNoWork}},
 	{cause: FullBatchOnly, needs: facts{isStuck, restIsSmallerThanEachBatch}},

@@ -26,29 +26,45 @@ func stalls(c *failure) *evidence {
 	if done := c.Done(); done != nil && !done.OfHTTPRequest() && !byRelay(c, write) {
 		return nil // then the program has gone on
 	}
-	end := cmp.Or(c.Run.Unfinished, c.Run.LastEvent(func(*model.Event) bool { return true }))
+	end := endOfWait(c.Run)
 	for _, own := range survivors(c.Run, write) {
 		if c.Stuck() && isWorkOfAnother(c, write, own[0]) {
 			continue
 		}
 		own = own.Where(func(s *trace.Step) bool { return !elsewhere(c, write, s) && !isCutOff(s, end) })
 		failed := lastError(c.Run, own)
-		if failed == nil || end.At-failed.At < silence || !waitsInVain(c, write, failed, own.After(failed)) {
+		if failed == nil || end-failed.At < silence || !waitsInVain(c, write, failed, own.After(failed)) {
 			continue
 		}
-		what := failed.Name() + " fails"
-		if failed.Role == trace.Upset {
-			what = strings.ToUpper(failed.Name()[:1]) + failed.Name()[1:]
-		}
-		return shownBy(trace.Steps{failed, c.Missing().First()}, "%s. %s lives on, but gets no further in the %v after that.",
-			what, failed.Proc, (end.At - failed.At).Round(time.Second))
+		return shownAsStall(failed, c.Missing().First(), end)
 	}
 	return nil
 }
 
+// endOfWait returns when the test has stopped waiting for the program. With real processes, no event shows the end of a silent rest.
+func endOfWait(r *trace.Run) time.Duration {
+	if r.Unfinished != nil {
+		return r.Unfinished.At
+	}
+	end := r.LastEvent(func(*model.Event) bool { return true }).At
+	if write := r.Steps.In(trace.Write).Where((*trace.Step).Effective).Last(); write != nil {
+		return max(end, write.At+r.Hop.Rest)
+	}
+	return end
+}
+
+func shownAsStall(failed, missing *trace.Step, end time.Duration) *evidence {
+	what := failed.Name() + " fails"
+	if failed.Role == trace.Upset {
+		what = strings.ToUpper(failed.Name()[:1]) + failed.Name()[1:]
+	}
+	return shownBy(trace.Steps{failed, missing}, "%s. %s lives on, but gets no further in the %v after that.",
+		what, failed.Proc, (end - failed.At).Round(time.Second))
+}
+
 // isCutOff reports whether the run has ended so soon after a request that its missing response means nothing.
-func isCutOff(s *trace.Step, end *model.Event) bool {
-	return s.Works() && s.Response == nil && end.At-s.At < silence
+func isCutOff(s *trace.Step, end time.Duration) bool {
+	return s.Works() && s.Response == nil && end-s.At < silence
 }
 
 // isWorkOfAnother reports whether the record has gone to another process than that of a step. It has not if that is a later start of

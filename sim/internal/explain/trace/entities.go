@@ -34,6 +34,34 @@ func (r *Run) joinEvents() {
 	}
 }
 
+// readProduced gives each Produce the fields of its records. Only the topics at the end of the run show them.
+func (r *Run) readProduced() {
+	if !r.Hop.Entities {
+		return
+	}
+	stored := make(map[model.Position]map[string]string)
+	for i := range r.Audit.Logs {
+		log := &r.Audit.Logs[i]
+		for _, row := range r.event(log.Seq).Rows {
+			stored[log.Position(row.Offset)] = row.Fields
+		}
+	}
+	for _, s := range r.Steps {
+		if s.Op != "Produce" || s.Response == nil || s.Refusal() != "" || s.answeredPart() == nil {
+			continue
+		}
+		part := s.answeredPart()
+		s.produced = make(map[string]map[string]string)
+		for _, one := range part.Records {
+			if _, isRepeated := s.produced[one.ID]; isRepeated {
+				s.produced[one.ID] = nil
+			} else {
+				s.produced[one.ID] = stored[position(part.Topic, part.Partition, one)]
+			}
+		}
+	}
+}
+
 // OwnFields returns the fields of an event whose values no other event of its entity has, as in "type=paid".
 func (r *Record) OwnFields() (all []string) {
 	for _, name := range slices.Sorted(maps.Keys(r.Fields)) {
@@ -54,6 +82,9 @@ func (s *Step) hasValueOf(event *Record) bool {
 		has := func(row model.SinkRow) bool { return slices.Contains(slices.Collect(maps.Values(row.Fields)), value) }
 		if len(s.Changes) > 0 {
 			return slices.ContainsFunc(s.Changes, func(c *Change) bool { return c.sets(value) })
+		}
+		if fields := s.produced[event.ID]; fields != nil {
+			return has(model.SinkRow{Fields: fields})
 		}
 		return slices.ContainsFunc(s.Rows, has) || strings.Contains(s.Key, "'"+value+"'")
 	})

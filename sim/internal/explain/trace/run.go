@@ -79,6 +79,7 @@ func Of(h *model.History, hop props.Delivery) *Run {
 	r.readLinks()
 	r.readGroup()
 	r.readSteps()
+	r.readProduced()
 	r.readOvershoots()
 	r.nameTables()
 	r.readChanges()
