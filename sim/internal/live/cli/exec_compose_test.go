@@ -12,7 +12,7 @@ import (
 func TestComposeAddresses(t *testing.T) {
 	needsLibraries(t, "addresses")
 	t.Chdir("testdata/databases")
-	const databases = "../../../../cmd/" + corpus + "databases/"
+	const databases = "../../" + corpus + "databases/"
 	compileJava(t, databases+"jpa/WithJpa.java")
 	t.Setenv("CLASSPATH", os.Getenv("CLASSPATH")+":"+databases+"jpa") // for application.properties
 	for _, c := range []struct{ name, command, schema, breaks string }{
