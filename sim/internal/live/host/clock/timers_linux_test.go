@@ -63,10 +63,6 @@ func asUser(t *testing.T) func(args ...string) *exec.Cmd {
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	check(errors.Join(os.Chmod(dir, 0o777), os.CopyFS(dir, os.DirFS("testdata")),
 		os.WriteFile(filepath.Join(dir, "self"), must(os.ReadFile("/proc/self/exe")), 0o755)))
-	libraries, _ := filepath.Glob(os.Getenv("VIRTUAL_ENV") + "/lib/*/site-packages/confluent_kafka*")
-	for _, from := range libraries { // that user cannot read the cache of root
-		check(os.CopyFS(filepath.Join(dir, filepath.Base(from)), os.DirFS(from)))
-	}
 	return func(args ...string) *exec.Cmd {
 		cmd := exec.Command(args[0], args[1:]...)
 		if cmd.Dir = dir; os.Geteuid() == 0 {
@@ -78,7 +74,7 @@ func asUser(t *testing.T) func(args ...string) *exec.Cmd {
 
 func TestTimers(t *testing.T) {
 	needsClock(t)
-	command := asUser(t)
+	ofOtherUser := asUser(t)
 	for _, program := range []struct {
 		name, args, needs string
 		timers            int
@@ -92,6 +88,13 @@ func TestTimers(t *testing.T) {
 		{"Node", "node timers.js", "node --version", 3},
 		{"JVM", "java Timers", "javac Timers.java", 5},
 	} {
+		command := func(args ...string) *exec.Cmd {
+			cmd := ofOtherUser(args...)
+			if program.name == "librdkafka" { // only we can read the virtual environment, and perhaps its Python
+				cmd.SysProcAttr = nil
+			}
+			return cmd
+		}
 		t.Run(program.name, func(t *testing.T) {
 			if effort.WholeOnly(t, "kernel", "alarm", "Go", "Python"); program.name == "alarm" && !hasAlarm {
 				t.Skip("this processor has no such call")
