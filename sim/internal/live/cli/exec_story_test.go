@@ -136,7 +136,7 @@ func TestExecLanguagesLines(t *testing.T) {
 		"python lines.py first":    {[]string{killAfterCommit}, "lines.py:23", ""},
 		"python lines.py swallows": {[]string{refused}, "lines.py:14 < lines.py:24", "no invoice:"},
 		"python lines.py timer":    {[]string{"delay program/0 life 1 request Produce 1 by 10s", killAfterCommit}, model.Background, ""},
-		"java Billing after":       {[]string{refused}, "Billing.java:34", ""},
+		"java Billing after":       {[]string{refused}, "Billing.java:35", ""},
 	} {
 		t.Run(command, func(t *testing.T) {
 			l, stderr, status := runExec(t, []string{"sh", "-c", command + "; exit"}, "--records=4", withFaults(t, c.faults...))
