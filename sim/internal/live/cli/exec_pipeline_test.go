@@ -42,14 +42,13 @@ func blames(t *testing.T, hop string, flags ...string) execLine {
 	return l
 }
 
-// TestPipelineShop follows docs/guides/pipelines.md.
 // TestPipelineTickets has a login, an ID that the first program makes up, and a cancellation.
 func TestPipelineTickets(t *testing.T) {
 	if os.Getenv("HOPCHECK_SHOP") == "" {
 		t.Skip("`.ci/more pipelines` runs this")
 	}
 	dir := t.TempDir()
-	mustRun(t, "cp", "-R", "../../../../docs/tickets", dir)
+	mustRun(t, "cp", "-R", "../../../../docs/tickets/.", dir)
 	t.Chdir(dir)
 	mustRun(t, "python3", "-m", "venv", ".venv")
 	mustRun(t, ".venv/bin/pip", "install", "-q", "--disable-pip-version-check", "-r", "requirements.txt")
@@ -63,12 +62,13 @@ func TestPipelineTickets(t *testing.T) {
 	}
 }
 
+// TestPipelineShop follows docs/guides/pipelines.md.
 func TestPipelineShop(t *testing.T) {
 	if os.Getenv("HOPCHECK_SHOP") == "" {
 		t.Skip("`.ci/more pipelines` runs this")
 	}
 	dir := t.TempDir()
-	mustRun(t, "cp", "-R", "../../../../docs/shop", dir)
+	mustRun(t, "cp", "-R", "../../../../docs/shop/.", dir)
 	t.Chdir(dir)
 	mustRun(t, "./install.sh")
 	blames(t, "", "--only=shipping")
