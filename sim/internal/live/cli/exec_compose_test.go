@@ -17,16 +17,17 @@ func TestComposeAddresses(t *testing.T) {
 	t.Setenv("CLASSPATH", os.Getenv("CLASSPATH")+":"+databases+"jpa") // for application.properties
 	for _, c := range []struct{ name, command, schema, breaks string }{
 		{"Python", "python compose/billing.py", databases + "postgres.sql", ""},
-		{"Python, wrong", "python compose/billing.py early", databases + "postgres.sql", "at least once"},
+		{"wrong Python", "python compose/billing.py early", databases + "postgres.sql", "at least once"},
 		{"Node", "node compose/billing.js", databases + "postgres.sql", ""},
 		{"Spring", "java @compose/java.options billing.WithJpa --checks=true --retries=true", "empty", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			// The script notes each start at which the program of another run has the lock.
+			// The script notes each start at which the program of another run has the lock. Without --workers, runs that share this
+			// file would go one after another.
 			overlaps := t.TempDir() + "/overlaps"
 			script := `exec 9>>"$0.lock"; flock -n 9 || echo >>"$0"; exec "$@"`
 			command := append([]string{"sh", "-c", script, overlaps}, strings.Fields(c.command)...)
-			l, stderr, status := runExec(t, command, "--postgres", c.schema, "--kills", "8", "--without", "deploy")
+			l, stderr, status := runExec(t, command, "--postgres", c.schema, "--kills", "8", "--without", "deploy", "--workers", "3")
 			t.Logf("%s after %d runs, %.0f s %q\n%s%s", l.Verdict, l.Runs, l.WallS, l.Warnings, stderr, l.Table)
 			if c.breaks == "" && status != 0 || c.breaks != "" && !slices.Contains(l.Broken, c.breaks) {
 				t.Errorf("status %d, %+v", status, l)
