@@ -290,6 +290,11 @@ var rules = []group{
 		"row sums 1 - n=$N | 7: send orders; row sums 1 - n=9 => totals: Here orders/0@7 came again as orders/0@8",
 	}},
 	{of(props.Delivery{Entities: true}), []string{
+		// A slow program gets the next event before it has made all writes for one.
+		"row t $ID s=$STEP; send a s=$STEP | *2.1: row t $ID s=paid | *2.2: send a s=paid; row t $ID s=shipped; send a s=shipped | " +
+			"2.1: send dlq step=paid => duplicate: and a dead letter",
+		"row t $ID s=$STEP | *2.1: | *2.2: row t $ID s=shipped; row t $ID s=paid | b2.1: row t $ID s=paid | b2.2: row t $ID s=shipped | " +
+			"2.1: row t $ID s=paid | 2.2: row t $ID s=shipped => holds",
 		"row t $ID s=$STEP | 2.1: => lost: s never became paid (event 2 of 3",
 		"row t $ID s=$STEP | 2.1: send dlq step=$STEP => holds",
 		"row t $ID s=$STEP | 2.1: send dlq step=$STEP | 2.2: send dlq step=$STEP => holds",

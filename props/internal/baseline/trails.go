@@ -56,9 +56,8 @@ func (k *Sink) trail(rec *record, deletes []string) Trail {
 	}
 	add := func(names []string, v observe.Version) {
 		changed := list.Filter(names, func(name string) bool { return t.last(name) != v.Fields[name] })
-		values := list.Map(changed, func(name string) string { return v.Fields[name] })
-		for i, event := range k.Run.causesOf(rec, values, v.Seq) {
-			t.Fields[changed[i]] = append(t.Fields[changed[i]], Change{values[i], event, v.Seq})
+		for i, event := range k.Run.causesOf(rec, v, changed, all) {
+			t.Fields[changed[i]] = append(t.Fields[changed[i]], Change{v.Fields[changed[i]], event, v.Seq})
 		}
 	}
 	for _, v := range all {
@@ -79,15 +78,21 @@ func (t Trail) last(field string) string {
 	return ""
 }
 
-// causesOf returns the number of the event that has caused each new value of a write. That is the last one before it if events come
+// arrivedBy returns the events of an entity that have come up to a moment.
+func (run *Run) arrivedBy(rec *record, seq int64) []*record {
+	return list.Filter(rec.Events, func(event *record) bool { return run.Event(event.Seq).Took() <= seq })
+}
+
+// causesOf returns the number of the event that has caused each changed field of a write. That is the last one before it if events come
 // one by one. A slow program may have got further ones meanwhile, so a value that only one event has leads to that one. The other
-// values, such as the ID, go with the latest of those events.
-func (run *Run) causesOf(rec *record, values []string, seq int64) []int {
-	arrived := list.Filter(rec.Events, func(event *record) bool { return run.Event(event.Seq).Took() <= seq })
-	owners := list.Map(values, func(value string) int {
+// values, such as the ID, go with the latest of those events. all are the writes for the entity in this sink.
+func (run *Run) causesOf(rec *record, write observe.Version, changed []string, all []observe.Version) []int {
+	arrived := run.arrivedBy(rec, write.Seq)
+	owners := list.Map(changed, func(name string) int {
+		value := write.Fields[name]
 		n := slices.Index(arrived, rec.OnlyWith(value))
-		isLookedUp := n >= 0 && n+1 < len(arrived) && storedBefore(rec, value, run.Event(arrived[n+1].Seq).Took())
-		if isLookedUp { // as the customer of an order is, for the invoice that a later event causes
+		wasStored := n >= 0 && n+1 < len(arrived) && storedBefore(rec, value, run.Event(arrived[n+1].Seq).Took())
+		if wasStored && !showsOtherEvent(rec, arrived[n], name, all) { // it is looked up, as an order's customer is for a later invoice
 			return -1
 		}
 		return n
@@ -102,6 +107,14 @@ func (run *Run) causesOf(rec *record, values []string, seq int64) []int {
 		}
 	}
 	return owners
+}
+
+// showsOtherEvent reports whether a field also gets a value that only another event has. Then each event brings its own value.
+func showsOtherEvent(rec, event *record, field string, all []observe.Version) bool {
+	return list.Any(all, func(v observe.Version) bool {
+		owner := rec.OnlyWith(v.Fields[field])
+		return owner != nil && owner != event
+	})
 }
 
 // storedBefore reports whether some row of an entity had a value before a moment.
@@ -249,9 +262,9 @@ func (c *Comparison) lastCameLate() bool {
 // LastOnly reports whether only the last change of each field is required.
 func (k *Sink) LastOnly() bool { return k.Folds || k.Stated.Latest }
 
-// findTrails finds what the events of each entity do to a sink. The run in which they came furthest apart shows it. The others
-// only show which values depend on something else. If they lack a value or end with an old one, that is not learned as normal:
-// the program may mix up events that it gets together.
+// findTrails finds what the events of each entity do to a sink. The run in which the program took them most nearly one by one
+// shows it. The others only show which values depend on something else. If they lack a value or end with an old one, that is not learned
+// as normal: the program may mix up events that it gets together.
 func (l lesson) findTrails() {
 	if l.first.Role != Results || l.By != "" || l.Collides {
 		return
@@ -259,7 +272,9 @@ func (l lesson) findTrails() {
 	trails := make(map[int]Trail) // by rank
 	for rank, samples := range l.samples {
 		if samples != nil && len(samples[0].rec.Events) > 1 {
-			best := slices.MaxFunc(samples, func(a, b sample) int { return cmp.Compare(a.spread(), b.spread()) })
+			best := slices.MaxFunc(samples, func(a, b sample) int {
+				return cmp.Or(cmp.Compare(a.turnsIn(l.name), b.turnsIn(l.name)), cmp.Compare(a.spread(), b.spread()))
+			})
 			trails[rank] = best.run.Sink(l.name).trail(best.rec, nil)
 			for _, x := range samples {
 				l.noteUnsteady(trails[rank].compareAll(x.run.Sink(l.name).trail(x.rec, nil)))
@@ -275,6 +290,18 @@ func (l lesson) findTrails() {
 			want.Trails[l.name], l.Changes = t, l.Changes || t.InPlace
 		}
 	}
+}
+
+// turnsIn counts the events of an entity after which the program has written to a sink before the next one came. A program that is
+// slower than its input gets several events together, however far apart they were sent.
+func (x sample) turnsIn(name string) int {
+	turns := make(map[int]bool)
+	for _, changes := range x.run.Sink(name).trail(x.rec, nil).Fields {
+		for _, c := range changes {
+			turns[len(x.run.arrivedBy(x.rec, c.Seq))] = true
+		}
+	}
+	return len(turns)
 }
 
 // spread returns the time from the first event of an entity to its last, in whole seconds: real runs differ by less.
