@@ -75,7 +75,8 @@ func resumesLate(c *failure) *evidence {
 // under way may still succeed, so [stalls] sees no error after its last progress.
 func stopsConfirming(c *failure) *evidence {
 	write := c.Missing().First()
-	if write == nil || !fromLog(c, write) || !slices.ContainsFunc(c.Usual.Steps, confirms) || slices.ContainsFunc(c.Steps, confirms) {
+	usuallyConfirms := slices.ContainsFunc(c.Calm, func(r *trace.Run) bool { return slices.ContainsFunc(r.Steps, confirms) })
+	if write == nil || !fromLog(c, write) || !usuallyConfirms || slices.ContainsFunc(c.Steps, confirms) {
 		return nil
 	}
 	end := endOfWait(c.Run)
