@@ -88,6 +88,11 @@ func (f flow) compare(r played) (shows, differences []string) {
 			c.differs("%+v: the count says %v, the judge %v%s", h, counted[h], judged[h], count.found(h.id))
 		}
 	}
+	// sarama's Commit reports no error, so a program may never commit its last records.
+	lags := slices.ContainsFunc(f.events(r.outcome), func(e event) bool { return !e.accepted && e.tries == 0 })
+	if isStuck && lags && !f.correct {
+		shows = append(shows, "stuck")
+	}
 	switch {
 	case len(c.Questions) > 0:
 		shows = append(shows, asks)

@@ -70,12 +70,16 @@ type census struct {
 	flow
 	rows  map[string][]row
 	harms harms
+	waits map[string]bool // the IDs with a record that is not committed. Their join is not due yet
 }
 
 func (f flow) count(out outcome) census {
-	c, sinks := census{f, make(map[string][]row), make(harms)}, f.whole().Sinks
+	c, sinks := census{f, make(map[string][]row), make(harms), make(map[string]bool)}, f.whole().Sinks
 	for _, s := range sinks {
 		c.rows[s.Name] = out.ledger.rowsOf(stores[s.Store].holds(out, s.Name))
+	}
+	for _, e := range f.events(out) {
+		c.waits[e.ID] = c.waits[e.ID] || !e.accepted
 	}
 	for _, e := range f.events(out) {
 		c.endToEnd(e)
@@ -136,7 +140,7 @@ func (c census) endToEnd(e event) {
 			has, lacks := c.has(s, e.order), c.lacks(p, s, e.order)
 			again := !within(has, p.due(s, e.order)) && !stores[s.Store].mirror || parked && len(has) > 0
 			passedOn := slices.ContainsFunc(c.programs, func(next program) bool { return slices.Contains(next.Reads, s.Name) })
-			c.harms.addIf(lacks && e.accepted, harm{what: lost, id: e.ID})
+			c.harms.addIf(lacks && e.accepted && (!s.Joined || !c.waits[e.ID]), harm{what: lost, id: e.ID})
 			hasOwnDeadLetterToo := dead > 0 && len(has) > 0
 			c.harms.addIf(again && !passedOn || hasOwnDeadLetterToo, harm{what: repeated, id: e.ID})
 			// A verdict says that "all or nothing" does not cover objects and web services.
@@ -171,6 +175,9 @@ func (c census) inOrder(s sink, e event, final []row) {
 		return
 	}
 	versions := c.has(s, entity)
+	for strings.HasPrefix(s.Store, "SQL") && versions[0] == deleted { // it finds no row, so it is lost and overtakes nothing
+		versions = versions[1:]
+	}
 	for _, before := range versions[:slices.Index(versions, e.Step)] {
 		c.harms.addIf(slices.Index(allSteps, before) > slices.Index(allSteps, e.Step), harm{what: reordered, id: e.ID})
 	}
