@@ -44,7 +44,7 @@ type Step struct {
 
 	// delay is the fault that has held a call back, or nil. The process has sent the call at that moment.
 	delay *model.Event
-	// produced has the fields of the records that a Produce has stored for entities, by ID. It lacks an ID that several of them have.
+	// produced has the fields of the records that a Produce has stored for entities, by ID. They are nil if several have one ID.
 	produced map[string]map[string]string
 
 	tx      Steps  // all of its transaction in SQL, if they are known
