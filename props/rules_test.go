@@ -289,12 +289,24 @@ var rules = []group{
 		"row t $KEY | 5: row t $KEY; as 2 send orders; as 2 row t $KEY => resent: was written again over the later orders/0@5",
 		"row sums 1 - n=$N | 7: send orders; row sums 1 - n=9 => totals: Here orders/0@7 came again as orders/0@8",
 	}},
+	{of(props.Delivery{Entities: true, Claims: []string{"in order"}}), []string{
+		"send a s=$STEP | *2.1: | *2.2: send a s=shipped; send a s=paid => reordered: one by one, it is created, then paid, then shipped",
+		"send a s=$STEP | *2.1: | *2.2: send a s=shipped; send a s=paid | 2.1: send a s=paid | 2.2: send a s=shipped => holds",
+		// The last event adds both rows.
+		"send a s=$STEP | *2.1: | *2.2: send a s=shipped; send a s=paid by=shipped => holds",
+		"send a s=$STEP | *2.1: | *2.2: send a s=shipped; send a s=paid by=shipped | 2.1: send a s=paid by=shipped | 2.2: send a s=shipped => holds",
+	}},
 	{of(props.Delivery{Entities: true}), []string{
 		// A slow program gets the next event before it has made all writes for one.
 		"row t $ID s=$STEP; send a s=$STEP | *2.1: row t $ID s=paid | *2.2: send a s=paid; row t $ID s=shipped; send a s=shipped | " +
 			"2.1: send dlq step=paid => duplicate: and a dead letter",
 		"row t $ID s=$STEP | *2.1: | *2.2: row t $ID s=shipped; row t $ID s=paid | b2.1: row t $ID s=paid | b2.2: row t $ID s=shipped | " +
 			"2.1: row t $ID s=paid | 2.2: row t $ID s=shipped => holds",
+		// A program that gathers records gets them together in every run.
+		"row t $ID s=$STEP | *2.1: | *2.2: row t $ID s=shipped; row t $ID s=paid => reordered: one by one, it is created, then paid, then shipped",
+		// It may go back to a stored value, or use it for the first time.
+		"row t $ID s=$STEP | *2.2: row t $ID s=shipped; row t $ID s=paid => holds",
+		"row t $ID s=$STEP | *2.1: row t $ID s=created next=paid | *2.2: row t $ID s=shipped; row t $ID s=paid => holds",
 		"row t $ID s=$STEP | 2.1: => lost: s never became paid (event 2 of 3",
 		"row t $ID s=$STEP | 2.1: send dlq step=$STEP => holds",
 		"row t $ID s=$STEP | 2.1: send dlq step=$STEP | 2.2: send dlq step=$STEP => holds",

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/hopcheck/hopcheck/props/internal/list"
 	"github.com/hopcheck/hopcheck/props/internal/observe"
@@ -222,7 +221,8 @@ func (t Trail) compare(field string, other Trail) *Comparison {
 		if next < len(want) && got[i] == want[next] {
 			next++
 		}
-		if before, now := slices.Index(want, got[max(i-1, 0)]), slices.Index(want, got[i]); now >= 0 && now < before {
+		before, now := slices.Index(want, got[max(i-1, 0)]), slices.Index(want, got[i])
+		if now >= 0 && now < before && c.Want[now].Event <= c.Want[before].Event { // the order of the events is never wrong
 			c.Late, c.Overtaker = &Change{got[i], c.Want[now].Event, c.Got[i].Seq}, &c.Want[before]
 		}
 	}
@@ -261,63 +261,3 @@ func (c *Comparison) lastCameLate() bool {
 
 // LastOnly reports whether only the last change of each field is required.
 func (k *Sink) LastOnly() bool { return k.Folds || k.Stated.Latest }
-
-// findTrails finds what the events of each entity do to a sink. The run in which the program took them most nearly one by one
-// shows it. The others only show which values depend on something else. If they lack a value or end with an old one, that is not learned
-// as normal: the program may mix up events that it gets together.
-func (l lesson) findTrails() {
-	if l.first.Role != Results || l.By != "" || l.Collides {
-		return
-	}
-	trails := make(map[int]Trail) // by rank
-	for rank, samples := range l.samples {
-		if samples != nil && len(samples[0].rec.Events) > 1 {
-			best := slices.MaxFunc(samples, func(a, b sample) int {
-				return cmp.Or(cmp.Compare(a.turnsIn(l.name), b.turnsIn(l.name)), cmp.Compare(a.spread(), b.spread()))
-			})
-			trails[rank] = best.run.Sink(l.name).trail(best.rec, nil)
-			for _, x := range samples {
-				l.noteUnsteady(trails[rank].compareAll(x.run.Sink(l.name).trail(x.rec, nil)))
-			}
-		}
-	}
-	for rank, t := range trails {
-		maps.DeleteFunc(t.Fields, func(field string, _ []Change) bool {
-			return slices.Contains(l.Unsteady, field) || l.first.Stated.varies(field)
-		})
-		if want := &l.ref.Records[rank]; len(t.Fields) > 0 {
-			want.Trails = maps.Collect(maps.All(want.Trails))
-			want.Trails[l.name], l.Changes = t, l.Changes || t.InPlace
-		}
-	}
-}
-
-// turnsIn counts the events of an entity after which the program has written to a sink before the next one came. A program that is
-// slower than its input gets several events together, however far apart they were sent.
-func (x sample) turnsIn(name string) int {
-	turns := make(map[int]bool)
-	for _, changes := range x.run.Sink(name).trail(x.rec, nil).Fields {
-		for _, c := range changes {
-			turns[len(x.run.arrivedBy(x.rec, c.Seq))] = true
-		}
-	}
-	return len(turns)
-}
-
-// spread returns the time from the first event of an entity to its last, in whole seconds: real runs differ by less.
-func (x sample) spread() time.Duration {
-	return (x.run.Event(list.Last(x.rec.Events).Seq).At - x.run.Event(x.rec.Events[0].Seq).At).Round(time.Second)
-}
-
-// noteUnsteady notes in which ways two runs without faults differ for one entity.
-func (l lesson) noteUnsteady(all []*Comparison) {
-	for _, c := range all {
-		switch {
-		case slices.Contains(l.Unsteady, c.Field):
-		case c.Foreign, c.Got != nil && !c.Ends && number(list.Last(c.Got).Value) != nil: // a count of writes ends lower if several events make one
-			l.Unsteady = append(slices.Clip(l.Unsteady), c.Field)
-		case c.Missing != nil && c.Ends && c.InPlace:
-			l.Folds = true
-		}
-	}
-}

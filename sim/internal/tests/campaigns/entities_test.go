@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -148,7 +149,21 @@ func (o orders) folded() error {
 	return o.each(o.advance)
 }
 
-func ordersProgram(handle func(orders) error, topics ...string) func(context.Context) error {
+// poll returns the records that come within some time after the first one.
+func poll(ctx context.Context, client *kgo.Client, gathers time.Duration) []*kgo.Record {
+	records := client.PollFetches(ctx).Records()
+	if gathers == 0 {
+		return records
+	}
+	ctx, cancel := context.WithTimeout(ctx, gathers)
+	defer cancel()
+	for ctx.Err() == nil {
+		records = append(records, client.PollFetches(ctx).Records()...)
+	}
+	return records
+}
+
+func ordersProgram(handle func(orders) error, gathers time.Duration, topics ...string) func(context.Context) error {
 	return func(ctx context.Context) error {
 		db, err := pgx.Connect(ctx, "postgres://app@db/shop?sslmode=disable")
 		if err != nil {
@@ -163,7 +178,7 @@ func ordersProgram(handle func(orders) error, topics ...string) func(context.Con
 		defer client.CloseAllowingRebalance()
 		for ctx.Err() == nil {
 			o := orders{ctx: ctx, db: db, client: client}
-			for _, r := range client.PollFetches(ctx).Records() {
+			for _, r := range poll(ctx, client, gathers) {
 				o.events = append(o.events, orderEvent{})
 				if err := json.Unmarshal(r.Value, &o.events[len(o.events)-1]); err != nil {
 					return err
@@ -193,11 +208,12 @@ func TestEntities(t *testing.T) {
 	servertest.Need(t)
 	notices := []sim.Sink{{Name: "table *", Role: sim.Ignored}}
 	for name, c := range map[string]struct {
-		handle func(orders) error
-		topics bool // paid comes from another one
-		hop    sim.Hop
-		broken string
-		says   []string
+		handle  func(orders) error
+		topics  bool // paid comes from another one
+		gathers time.Duration
+		hop     sim.Hop
+		broken  string
+		says    []string
 	}{
 		"correct": {handle: orders.inOrder},
 		"swallows an error": {
@@ -238,7 +254,28 @@ func TestEntities(t *testing.T) {
 		"notices out of order": {
 			handle: func(o orders) error { return o.byType(o.notify) }, hop: sim.Hop{Sinks: notices, Claims: []sim.Claim{sim.InOrder}}, broken: "reordered/orders",
 		},
-		"trusts the order of two topics": {handle: orders.inOrder, topics: true, broken: "reordered/orders-events"},
+		"trusts the order of two topics":    {handle: orders.inOrder, topics: true, broken: "reordered/orders-events"},
+		"gathers":                           {handle: orders.inOrder, gathers: 5 * time.Second},
+		"gathers and folds":                 {handle: orders.folded, gathers: 5 * time.Second},
+		"gathers, and any order ends right": {handle: func(o orders) error { return o.byType(o.advance) }, gathers: 20 * time.Second},
+		"gathers, with shipped before paid": {
+			handle: func(o orders) error { return o.byType(o.set) }, gathers: 20 * time.Second, broken: "reordered/orders-events",
+			says: []string{"if events come one by one, it is created, then paid, then shipped"},
+		},
+		"gathers, and swallows an error": {
+			handle: func(o orders) error { return o.each(unlessPaid(o.set)) }, gathers: 20 * time.Second, broken: "lost/orders",
+		},
+		"gathers, and trusts the order of two topics": {
+			handle: orders.inOrder, topics: true, gathers: 5 * time.Second, broken: "reordered/orders-events",
+		},
+		"gathers, with notices out of order": {
+			handle: func(o orders) error { return o.byType(o.notify) }, gathers: 20 * time.Second,
+			hop: sim.Hop{Sinks: notices, Claims: []sim.Claim{sim.InOrder}}, broken: "reordered/orders",
+		},
+		"gathers two topics": {
+			handle: func(o orders) error { return o.each(o.advance) }, topics: true, gathers: 5 * time.Second,
+			hop: sim.Hop{Sinks: []sim.Sink{{Name: "table orders", Latest: true}}},
+		},
 		"two topics": {
 			handle: func(o orders) error { return o.each(o.advance) }, topics: true, hop: sim.Hop{Sinks: []sim.Sink{{Name: "table orders", Latest: true}}},
 		},
@@ -246,9 +283,9 @@ func TestEntities(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			effort.WholeOnly(t, "shipped_before_paid", "looks_up_a_value")
 			h := c.hop
-			h.Run, h.Input = ordersProgram(c.handle, "orders"), []sim.Samples{eventsIn(t, "orders", created+paid+shipped)}
+			h.Run, h.Input = ordersProgram(c.handle, c.gathers, "orders"), []sim.Samples{eventsIn(t, "orders", created+paid+shipped)}
 			if c.topics {
-				h.Run = ordersProgram(c.handle, "orders", "payments")
+				h.Run = ordersProgram(c.handle, c.gathers, "orders", "payments")
 				h.Input = []sim.Samples{eventsIn(t, "orders", created), eventsIn(t, "payments", paid), eventsIn(t, "orders", shipped)}
 			}
 			h.Services = []sim.Service{postgres.SQL("create table orders (id text primary key, status text)")}
