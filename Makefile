@@ -86,7 +86,6 @@ fuzz: ## run each fuzz target for FUZZTIME (20s)
 	done
 
 .PHONY: bench
-bench: ## compare with the release 0d95034, measure schedules per second, and run PARTS of .ci/more (postgres-cost)
-	bash .ci/bench
+bench: ## measure schedules per second, and run PARTS of .ci/more (postgres-cost)
 	$(GO) test -run '^$$' -bench Schedules ./sim/internal/example/worlds
 	bash .ci/more $(PARTS)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -16,8 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
-
-var auditBefore = flag.String("audit.before", "", "an earlier build of live that BenchmarkAuditTopics compares with")
 
 // merelyRead makes the test binary read so many records of both topics, and do nothing with them.
 const merelyRead = "merely-read"
@@ -94,9 +91,6 @@ func BenchmarkAuditTopics(b *testing.B) {
 		full = o.measure(found, os.Args[0], args...)
 	}
 	others := map[string]auditCost{"tenth": tenth, "reading": o.measure("done", os.Args[0], merelyRead, fmt.Sprint(2*n-1))}
-	if *auditBefore != "" {
-		others["before"] = o.measure(found, *auditBefore, args...)
-	}
 	for name, other := range others {
 		b.ReportMetric(full.cpu/other.cpu, "cpu/"+name)
 		b.ReportMetric(full.wall/other.wall, "wall/"+name)
@@ -126,8 +120,5 @@ func BenchmarkAuditFiles(b *testing.B) {
 	args := []string{"audit", "--from=in", "--id=json:order.id", "--to", o.folder(files...)}
 	for b.Loop() {
 		b.ReportMetric(o.measure("every record", os.Args[0], args...).memory, "MB")
-	}
-	if *auditBefore != "" {
-		b.ReportMetric(o.measure("every record", *auditBefore, args...).memory, "MB-before")
 	}
 }

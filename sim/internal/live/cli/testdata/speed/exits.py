@@ -1,14 +1,11 @@
-"""A correct consumer that exits at each error. START_CPU is the CPU time of its start, in seconds."""
+"""A correct consumer that exits at each error."""
 import json
 import os
 import signal
-import time
 
 import psycopg
 from confluent_kafka import Consumer, KafkaError, Producer
 
-while time.process_time() < float(os.environ.get("START_CPU", 0)):  # stands for the imports of a real service
-    sum(range(100_000))
 stopping: list[bool] = []
 signal.signal(signal.SIGTERM, lambda *_: stopping.append(True))
 db = psycopg.connect(os.environ["DATABASE_URL"], autocommit=True)
