@@ -13,8 +13,8 @@ import (
 
 // The facts of this file show programs that put the time of a write into its name.
 
-const nameByRecord = "A record that comes again later is stored a second time, under another name. Make the name only from the record: " +
-	"its timestamp, and its ID or its partition and offset."
+const nameByRecord = "Make the name only from the record, so that a repeated record gets the same name. " +
+	"Use its timestamp and ID, or its timestamp, partition and offset."
 
 var curesForClockName = choices{
 	{namesBatchByClock, nameByRecord + " A repeated batch can have another length, so name it by its first record, and put it with " +

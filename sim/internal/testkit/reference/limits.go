@@ -73,5 +73,5 @@ func kafkaAPIs(s *source, p *page) {
 		apis = append(apis, strings.TrimPrefix(types.ExprString(api), "kmsg."))
 	}
 	slices.Sort(apis)
-	p.text("## Kafka APIs of `live exec`\nA program can log in by SASL, and use only these APIs: %s.", strings.Join(apis, ", "))
+	p.text("## Kafka APIs of `live exec`\nBesides the SASL login, only these APIs work: %s.", strings.Join(apis, ", "))
 }
