@@ -96,8 +96,13 @@ func (t turn) remove(table string) {
 	t.h.Append(model.Event{Kind: model.Observe, Op: model.RowVersion, Key: model.SQL, Sink: "table " + table, Place: "row " + t.id(), Does: model.Removes})
 }
 
+// put uploads an object. As in real histories, the call shows only its IDs, and the end of the run its fields.
 func (t turn) put(key string, pairs ...string) {
-	t.h.Append(model.Event{Proc: "a/0", Life: 1, Kind: model.Return, Op: "put", Key: key, Rows: t.rows(pairs)})
+	rows := t.rows(pairs)
+	for i := range rows {
+		rows[i].Fields = nil
+	}
+	t.h.Append(model.Event{Proc: "a/0", Life: 1, Kind: model.Return, Op: "put", Key: key, Rows: rows})
 	t.objects[key] = model.Event{Kind: model.Observe, Op: "object", Key: key, Rows: t.rows(pairs)}
 }
 

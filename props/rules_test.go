@@ -334,6 +334,11 @@ var rules = []group{
 		"row t $ID s=$STEP | b1.1: | 2.2: row t $ID s=created => lost: s never became shipped",
 		"row t $ID s=$STEP | b1.1: | 2.0: | 2.1: | 2.2: row t $ID s=$STEP; row t $ID s=paid => reordered",
 	}},
+	{of(props.Delivery{Entities: true, Joins: []string{"payments"}}), []string{
+		// Each event has an object of its own, so no later event stands for a lost one.
+		"put all/$ID-$STEP s=$STEP | 2.0: | 2.2: put all/$ID-$STEP s=$STEP; send dlq step=$STEP => duplicate lost: all/102-shipped and dlq",
+		"put all/$ID-$STEP s=$STEP | 2.2: send dlq step=$STEP => holds",
+	}},
 	{of(props.Delivery{Entities: true, Reads: []string{"retry"}}), []string{
 		"row t $ID s=$STEP | 2.1: send retry => asks",
 		// A program that writes an old value over the last one does not skip older events, so it had no reason to skip "paid".

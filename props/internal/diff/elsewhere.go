@@ -129,7 +129,9 @@ func (o Outcome) InTwoSinks(complete bool) (all []*Diff) {
 	}
 	for _, letter := range o.Dead {
 		if all == nil && o.Resent == nil && !o.Run.Plain && len(o.Want.Rows[letter.Sink]) == 0 {
-			add(list.Find(o.Results, func(r *row) bool { return oneWriter(r, letter) && o.sameCause(r, letter) }), letter)
+			isSecond := func(r *row) bool { return oneWriter(r, letter) && o.sameCause(r, letter) }
+			showsItsEvent := func(r *row) bool { return len(o.Events) > 1 && o.showsEventOf(r, letter) && isSecond(r) }
+			add(cmp.Or(list.Find(o.Results, showsItsEvent), list.Find(o.Results, isSecond)), letter)
 		}
 	}
 	add(o.twoResults(complete))

@@ -111,9 +111,15 @@ func (o Outcome) sameCause(result, letter *row) bool {
 	case len(o.Events) > 1:
 		return slices.Contains(o.eventsIn(k).applied, carried)
 	case carried != nil && copied != nil && copied != carried: // the other half of a join, unless it has both
-		return list.Any(observe.Data(result.Fields), func(name string) bool { return o.OnlyWith(result.Fields[name]) == carried }) && !k.Unjoined
+		return o.showsEventOf(result, letter) && !k.Unjoined
 	}
 	return !k.Unjoined || o.Run.Partners([]*record{carried}) == 0
+}
+
+// showsEventOf reports whether a result has a value of the record that a dead letter carries, which no other record with its ID has.
+func (o Outcome) showsEventOf(result, letter *row) bool {
+	carried := baseline.Carried(o.Record, []*row{letter})[0]
+	return carried != nil && list.Any(observe.Data(result.Fields), func(name string) bool { return o.OnlyWith(result.Fields[name]) == carried })
 }
 
 // FirstLackingEvent returns the number of the first event whose change is missing in some sinks, and that is no dead letter.

@@ -188,9 +188,13 @@ func (run *Run) replace(at address, like Row, removes bool, data ...model.SinkRo
 			continue
 		}
 		r := same[0]
-		if r.Rewrites++; !maps.Equal(r.Fields, one.Fields) {
+		showsOnlyUpload := r.Style == Object && r.Rewrites == 0 && r.Fields == nil && run.Event(like.Seq).Kind == model.Observe
+		if showsOnlyUpload { // an object is read at the end of the run
+			r.Versions = []Version{{one.Fields, r.Since}}
+		} else if !maps.Equal(r.Fields, one.Fields) {
 			r.Versions = append(r.Versions, Version{one.Fields, like.Since})
 		}
+		r.Rewrites++
 		r.SinkRow, r.Seq, r.Replaced, r.Until = one, like.Seq, false, 0
 		before[one.ID], s.Rows = same[1:], append(s.Rows, r)
 	}
