@@ -21,7 +21,7 @@ import (
 
 var (
 	seedsFlag     = flag.Uint64("shop.seeds", 1, "with how many seeds each wrong program must be caught")
-	schedulesFlag = flag.Int("shop.schedules", 20, "for how many schedules each correct program must hold")
+	schedulesFlag = flag.Int("shop.schedules", 20, "for how many schedules each correct program must hold, or 0 for a whole test")
 	replaysFlag   = flag.Uint64("shop.replays", 3, "how many schedules of each program run twice")
 )
 
@@ -81,7 +81,13 @@ var right = map[string]sim.Hop{
 	"function":       hopOn(postgres.SQL(jobs), thenCommit(function), sim.ExactlyOnce),
 	"serializable":   hop(thenCommit(serializable(true)), sim.ExactlyOnce),
 	"shelf":          hopOn(postgres.SQL(jobs), thenCommit(newestOnShelf)),
-	"parks":          hopOn(postgres.SQL(jobs), thenCommit(parks)),
+	"parks":          withDeadLetters("table failed_orders", hopOn(postgres.SQL(jobs), thenCommit(parks))),
+}
+
+// withDeadLetters answers the question that a test asks about a sink whose name does not show its role.
+func withDeadLetters(sink string, h sim.Hop) sim.Hop {
+	h.Sinks = []sim.Sink{{Name: sink, Role: sim.DeadLetters}}
+	return h
 }
 
 // restless are the programs that are hardest to replay.

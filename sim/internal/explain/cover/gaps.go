@@ -96,6 +96,9 @@ func (t *Table) Untested() string {
 	if lacks == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s. To accept that: %s, or in Go, Without: []string{%s}",
-		strings.Join(lacks, "; "), strings.Join(flags, " "), strings.Join(fields, ", "))
+	reason, accept := strings.Join(lacks, "; "), "To accept that"
+	if t.Left > 0 {
+		accept = "The test was cut short, so try a longer one. To accept the risk instead"
+	}
+	return fmt.Sprintf("%s. %s: %s, or in Go, Without: []string{%s}", reason, accept, strings.Join(flags, " "), strings.Join(fields, ", "))
 }

@@ -33,6 +33,9 @@ func TestWritesThatLackAFault(t *testing.T) {
 		if got := c.table.Untested(); strings.Contains(got, "--without 'untested:put a'") != c.untested {
 			t.Errorf("%s: Untested is %q", name, got)
 		}
+		if got := c.table.Untested(); strings.Contains(got, "try a longer one") != (c.table.Left > 0) {
+			t.Errorf("%s: %d runs are left, and Untested is %q", name, c.table.Left, got)
+		}
 	}
 }
 
