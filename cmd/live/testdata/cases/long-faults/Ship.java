@@ -29,7 +29,7 @@ class Ship {
   }
 
   public static void main(String[] args) throws Exception {
-    Map<String, Object> config = Map.of("bootstrap.servers", "localhost:9092", "group.id", "shipping");
+    Map<String, Object> config = Map.of("bootstrap.servers", "localhost:9092", "group.id", "shipping", "auto.offset.reset", "earliest");
     var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
     consumer.subscribe(List.of("orders"));
     while (true) {
