@@ -378,6 +378,7 @@ var rules = []group{
 	}}), prefixed("send invoices; row t $ID; send mails | 2: ",
 		"=> lost: has reached a,", "send invoices => lost: has reached b,", "send invoices; row t $ID => lost: has reached c,",
 		"send invoices; "+late+" => stuck: b does not finish",
+		"send invoices; by b/0 send dlq; by b/0 send dlq => duplicate: b gets the record once, and repeats it",
 		"send invoices; row t $ID; "+twoSends+" => holds: a repeats a record, and b absorbs that",
 		"send invoices; row t $ID; row t x; "+twoSends+" => duplicate: b does not absorb that",
 		"row t $ID; row t x; by b/0 send dlq; send invoices; send invoices => duplicate: b repeats it further",

@@ -199,6 +199,25 @@ func repetitions(v *verdict, compares bool, reader func() *copies.Reader) (all [
 			all = append(all, deed)
 		}
 	}
+	gotOnce := func(hop string) bool {
+		return v.Resent == nil && !list.Any(p.Steps, func(s step) bool {
+			return s.Hop == hop && list.Any(feeding(p, s), func(from step) bool { return repeatOf(from) != nil })
+		})
+	}
+	return append(all, list.Filter(repeatsBesideSteps(v), func(d Deed) bool { return gotOnce(d.Hop) })...)
+}
+
+// repeatsBesideSteps names each hop that has written a record twice to a sink that runs without faults do not use, such as a topic of
+// dead letters.
+func repeatsBesideSteps(v *verdict) (all []Deed) {
+	subject := SubjectOf(v)
+	for _, d := range v.Repeats {
+		hops := list.Set(list.Map(d.Rows, func(r *row) string { return baseline.HopOf(v.Run.Writer(r)) }))
+		if d.Kind == diff.Extra && len(v.Run.Pipeline.Writers(d.Sink.Name)) == 0 && len(hops) == 1 && hops[0] != "" {
+			f := finding([]int64{subject.seq}, "%s has %s", subject.name(), has(v.Run, d)).of(subject.Position).in(d.Sink.Name)
+			all = append(all, Deed{Step: step{Hop: hops[0], Sink: d.Sink.Name}, Finding: f, Kind: excuse.Duplicate, ID: v.ID})
+		}
+	}
 	return all
 }
 
