@@ -4,7 +4,11 @@ import (
 	"bytes"
 	"compress/flate"
 	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
 	"io"
+	"io/fs"
 	"net/http"
 	"time"
 
@@ -29,17 +33,38 @@ func addUp(careful bool) func(*Job, Parcel) {
 	}
 }
 
-// deflating compresses all but single rows in a format that has no mark.
+// addUpAtLeastOnce may count a parcel twice. Its write has a condition, so it cannot undo that of another process.
+func addUpAtLeastOnce(j *Job, p Parcel) {
+	j.Try(func() error {
+		objects, key := sim.EnvOf(j.Ctx).Objects, "weights/"+p.Depot
+		for {
+			body, etag, err := objects.Get(j.Ctx, key)
+			if err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return err
+			}
+			var sum struct{ Grams int }
+			_ = json.Unmarshal(body, &sum) // it may not exist
+			sum.Grams += p.Grams
+			if stored, _, err := objects.PutIf(j.Ctx, key, []byte(AsJSON(sum)), etag); stored || err != nil {
+				return err
+			}
+		}
+	})
+}
+
+// deflating compresses all but single rows in a format that has no mark. The name of a batch depends on all its rows, so that a late
+// upload cannot replace another batch.
 func deflating(j *Job) {
+	name := fmt.Sprintf("lake/%s-%d.raw", j.Parcels[0].ID, crc32.ChecksumIEEE([]byte(AsJSON(j.Parcels))))
 	if len(j.Parcels) == 1 {
-		j.Put("lake/"+j.Parcels[0].ID+".raw", AsJSON(j.Parcels))
+		j.Put(name, AsJSON(j.Parcels))
 		return
 	}
 	var b bytes.Buffer
 	w, _ := flate.NewWriter(&b, flate.HuffmanOnly)
 	_, _ = io.WriteString(w, AsJSON(j.Parcels))
 	_ = w.Close()
-	j.Put("lake/"+j.Parcels[0].ID+".raw", b.String())
+	j.Put(name, b.String())
 }
 
 // indexFake answers 200 to all, and stores a parcel under a key, unless that is "".

@@ -296,12 +296,12 @@ var correctPrograms = map[string]struct {
 		Unpack: func(data []byte) ([]byte, error) { return io.ReadAll(flate.NewReader(bytes.NewReader(data))) },
 	}}}, "at least once  held"},
 	"sum that is not claimed": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
-		addUp(false)(j, p)
+		addUpAtLeastOnce(j, p)
 		j.Put("done/"+p.ID, "")
 	})}, "exactly once   no: see same state\n" +
 		"  no needless duplicates unknown: objects weights/*, at weights/east: Grams is 3923; without faults it is 3093\n" +
 		"  same state     no: objects weights/*, at weights/east: Grams is 3923; without faults it is 3093\n" +
-		"                 crash program/0 life 1 after call put 5 among \"put weights/*\"\n  at least once  held in "},
+		"                 crash program/0 life 1 after call putif 5\n  at least once  held"},
 }
 
 // ignoring answers the questions about some sinks.

@@ -98,7 +98,7 @@ func debian(app map[string]string) sealtest.Container {
 		Image: map[string]string{python: python}, Tmp: true, Env: []string{"PATH=" + python + "/bin:/usr/bin:/bin:/opt/mongodb/bin"},
 		Files: map[string]string{"/etc/passwd": "root:x:0:0::/:/bin/sh\napp:x:1000:1000::/:/bin/sh\nnobody:x:65534:65534::/:/bin/false\n"},
 	}
-	for _, dir := range []string{"/usr", "/bin", "/lib", "/lib64", home(python + "/bin/python")} {
+	for _, dir := range []string{"/usr", "/bin", "/lib", "/lib64", home(python + "/bin/python"), linkedHome(python + "/bin/python3")} {
 		if _, err := os.Stat(dir); err == nil {
 			c.Image[dir] = dir
 		}
@@ -109,6 +109,9 @@ func debian(app map[string]string) sealtest.Container {
 	}
 	return c
 }
+
+// linkedHome is like home for the target of a link, whose path may have further links.
+func linkedHome(link string) string { return filepath.Dir(filepath.Dir(must(os.Readlink(link)))) }
 
 // home returns the folder above the bin of a program.
 func home(program string) string {
