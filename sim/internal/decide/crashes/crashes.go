@@ -82,8 +82,8 @@ type Reader struct {
 	Procs    []string
 	// writes has by sink how many writes a record gets in the first run. With a debit and a credit, a third write is no new state.
 	writes map[string]int
-	// withoutRecords has the [statementsWithoutRecords] of the first run.
-	withoutRecords map[string]bool
+	// statements are those of the first run.
+	statements *statements
 }
 
 // mostWrites is how many writes of one record to one sink are told apart.

@@ -23,6 +23,7 @@ var steps = map[string]string{
 	"insert":   `call sql-insert 1 [""/-1 {id=a}]`,
 	"no-reply": `call sql-insert 1 [""/-1 {id=a}]`,
 	"undone":   `call sql-insert 1 [""/-1 {id=a}]`,
+	"job":      `call sql-insert 1 key=job [""/-1 {id=a}]`,
 	"delete":   "call sql-delete 1",
 	"sum":      "call sql-update 1 key=sum",
 	"mark":     "call sql-update 1 key=mark",
@@ -55,7 +56,7 @@ func history(script string) *model.History {
 		}
 		row := model.Event{Kind: model.Observe, Op: model.RowVersion, Key: model.SQL, LSN: e.LSN, Sink: "table t"}
 		switch step {
-		case "insert", "no-reply", "mark":
+		case "insert", "no-reply", "mark", "job":
 			row.Rows = []model.SinkRow{{ID: "a", Fields: map[string]string{"at": e.LSN}}}
 		case "sum":
 			row.Sink, row.Rows = "table sums", make([]model.SinkRow, 1)
@@ -155,9 +156,10 @@ func TestTwoThreads(t *testing.T) {
 		{"fetch begin mark begin undone end end-mark", "in table t", 12}, // the consumer has got a again
 		{"fetch begin mark end-b", "in table t", 6},
 		{"fetch begin sum begin end-mark undone end", "in table sums", 12},
+		{"fetch begin job commit end", "in table t", 4}, // a worker's transaction takes the job, which the consumer has stored without one
 	} {
 		r := crashes.Reader{Delivery: props.Delivery{Topic: "in"}, Procs: []string{"p/0"}}
-		r.Read(history("begin end-read fetch begin insert sum end begin mark end-mark"), nil)
+		r.Read(history("begin end-read fetch job begin insert sum end begin mark end-mark"), nil)
 		spans := r.Read(history(c.script), nil).Spans
 		first := slices.IndexFunc(spans, func(s crashes.Span) bool { return s.ID == "a" && slices.Contains(s.State.Facts(), c.fact) })
 		if first < 0 || spans[first].From != c.from {

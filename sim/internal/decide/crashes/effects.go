@@ -24,11 +24,12 @@ type effects struct {
 }
 
 func (r *Reader) effectsOf(h *model.History) *effects {
-	if r.withoutRecords == nil {
-		r.withoutRecords = statementsWithoutRecords(h)
+	if r.statements == nil {
+		r.statements = new(learnStatements(h))
 	}
+	ends, _ := transactions(h, *r.statements)
 	fx := &effects{
-		changes: map[int64][]props.Change{}, commits: map[int64][]model.Part{}, ends: transactions(h, r.withoutRecords),
+		changes: map[int64][]props.Change{}, commits: map[int64][]model.Part{}, ends: ends,
 		linked: map[string]string{}, dataFiles: map[int64]bool{},
 	}
 	unanswered := unansweredWrites(h)

@@ -19,17 +19,28 @@ type end struct {
 
 // session has the open transactions of a process at one server. Calls do not name their connection.
 type session struct {
-	open           int
-	writes         []*model.Event
-	withoutRecords map[string]bool // see [statementsWithoutRecords]
+	open   int
+	writes []*model.Event
+	known  statements
+	alone  map[string]bool // gets the statements that are sent while no transaction is open
 }
 
-// transactions returns how the transaction of each write ends. The end is zero if the history has none.
-func transactions(h *model.History, withoutRecords map[string]bool) map[int64]end {
+// statements is what a run without faults shows about each statement. It tells apart the writes of threads that overlap.
+type statements struct {
+	withoutRecords map[string]bool // see [learnStatements]
+	// alone has those that need no transaction. A consumer may store a job while its worker has a transaction open, and that one
+	// may then take this very job.
+	alone map[string]bool
+}
+
+// transactions returns how the transaction of each write ends. The end is zero if the history has none. It also returns the
+// statements that were sent while no transaction was open.
+func transactions(h *model.History, known statements) (_ map[int64]end, alone map[string]bool) {
 	type name struct {
 		model.Incarnation
 		server string
 	}
+	alone = make(map[string]bool)
 	ends, sessions, refused := make(map[int64]end), make(map[name]*session), make(map[int64]bool)
 	for i := range h.Events() {
 		if e := &h.Events()[i]; e.Err != "" {
@@ -43,11 +54,11 @@ func transactions(h *model.History, withoutRecords map[string]bool) map[int64]en
 		}
 		at := name{e.Incarnation(), cmp.Or(e.TxnID, model.DatabaseOf(e.Op))}
 		if sessions[at] == nil {
-			sessions[at] = &session{withoutRecords: withoutRecords}
+			sessions[at] = &session{known: known, alone: alone}
 		}
 		sessions[at].follow(e, refused[e.Seq], ends)
 	}
-	return ends
+	return ends, alone
 }
 
 func (s *session) follow(e *model.Event, refused bool, ends map[int64]end) {
@@ -63,6 +74,8 @@ func (s *session) follow(e *model.Event, refused bool, ends map[int64]end) {
 		s.open = max(s.open-1, 0)
 	case verb == "rollback" || m.Does == model.RollsBackTx || e.Op == "EndTxn" || e.Op == "InitProducerID":
 		s.end(e, false, ends)
+	case model.DatabaseOf(e.Op) == model.SQL && (s.open == 0 || s.known.alone[e.Key]):
+		s.alone[e.Key] = true
 	case !refused && (e.TxnID != "" || s.open > 0 && m.Does != model.Reads && m.Sink != model.ObjectStore):
 		s.writes, ends[e.Seq] = append(s.writes, e), end{}
 	}
@@ -93,16 +106,17 @@ func (s *session) mayBelongTo(write *model.Event, committed map[string]bool) boo
 	if ids := write.RecordIDs(); ids != nil {
 		return committed[ids[0]]
 	}
-	withoutRecords, known := s.withoutRecords[write.Key]
+	withoutRecords, known := s.known.withoutRecords[write.Key]
 	return !known || s.open == 0 || withoutRecords == (len(committed) == 0)
 }
 
-// statementsWithoutRecords says for each statement without an ID whether its whole transaction has none. That is so for a relay's
-// "UPDATE outbox SET sent = true", and not for a sum beside the INSERT of its record. So each finds its own commit when two threads
-// overlap. It learns from commits that leave no transaction open, and leaves out a statement that is in both kinds.
-func statementsWithoutRecords(h *model.History) map[string]bool {
+// learnStatements reads a run without faults. It finds out for each statement without an ID whether its whole transaction has none.
+// That is so for a relay's "UPDATE outbox SET sent = true", and not for a sum beside the INSERT of its record. So each finds its own
+// commit when two threads overlap. It learns from commits that leave no transaction open, and leaves out a statement that is in both kinds.
+func learnStatements(h *model.History) statements {
+	ends, alone := transactions(h, statements{})
 	learned, inBoth := make(map[string]bool), make(map[string]bool)
-	for seq, tx := range transactions(h, nil) {
+	for seq, tx := range ends {
 		write := &h.Events()[seq-1]
 		if !tx.commits || tx.overlaps || write.RecordIDs() != nil {
 			continue
@@ -114,5 +128,5 @@ func statementsWithoutRecords(h *model.History) map[string]bool {
 		learned[write.Key] = withoutRecords
 	}
 	maps.DeleteFunc(learned, func(statement string, _ bool) bool { return inBoth[statement] })
-	return learned
+	return statements{withoutRecords: learned, alone: alone}
 }
