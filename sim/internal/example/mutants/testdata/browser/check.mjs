@@ -144,7 +144,7 @@ const checks = {
   },
   async 'a report has its bounds, the schedule of a cell, and the whole picture of each problem'() {
     const held = await open('report-held', { viewport: { width: 400, height: 800 } });
-    assert.match(await held.locator('#bounds').textContent(), /up to.*a server down for 3m/);
+    assert.match(await held.locator('#bounds').textContent(), /up to.*a server down for 65m/);
     await held.locator('.cover td > button').first().click();
     assert.match(await held.locator(':popover-open').textContent(), /The test killed/);
     const page = await open('report-broken');
