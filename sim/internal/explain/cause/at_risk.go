@@ -50,6 +50,7 @@ var atRisk = map[string]string{
 	MarkerFirst:        "A failure after the marker can lose the work.",
 	DualWrite:          "A failure between two writes can lose the second one.",
 	ShortMemory:        "After a long downtime, records can take effect twice.",
+	NameFromClock:      "A repeated record can be stored again, under another name.",
 	NotIdempotent:      "Each record that is tried again can be written again.",
 	NoLastCommit:       "Each deploy and each rebalance can repeat records.",
 	MovesBack:          "All records above that offset can come again.",

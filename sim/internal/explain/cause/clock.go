@@ -13,7 +13,7 @@ import (
 
 // The facts of this file show programs that put the time of a write into its name.
 
-const nameByRecord = "Make the name only from the record, so that a repeated record gets the same name. " +
+const nameByRecord = "Make the name only from the record. " +
 	"Use its timestamp and ID, or its timestamp, partition and offset."
 
 var curesForClockName = choices{
