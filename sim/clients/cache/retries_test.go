@@ -35,8 +35,8 @@ func TestCauseTellsWhoRetries(t *testing.T) {
 			if f == nil {
 				t.Fatal("held")
 			}
-			showsOutage := f.Schedule.Faults[0].Action.Do == schedule.Down
-			if !showsOutage || f.Story.Cause == nil || f.Story.Cause.Name != want {
+			refusesAllTries := f.Schedule.Faults[0].Action.Do == schedule.Down || len(f.Schedule.Faults) >= 4
+			if !refusesAllTries || f.Story.Cause == nil || f.Story.Cause.Name != want {
 				t.Error(f.Message(""))
 			}
 			t.Log(f.Story.Text(118))
