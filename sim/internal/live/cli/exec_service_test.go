@@ -109,7 +109,6 @@ func TestExecFromFiles(t *testing.T) {
 
 // TestExecGivesUp has programs that cannot get a verdict. None waits for its hour to start.
 func TestExecGivesUp(t *testing.T) {
-	effort.WholeOnly(t)
 	t.Parallel()
 	foreign, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -128,6 +127,7 @@ func TestExecGivesUp(t *testing.T) {
 	}
 	for flaw, wanted := range cases {
 		t.Run(wanted[len(wanted)-1], func(t *testing.T) {
+			effort.WholeOnly(t, "HOPCHECK_SCRAM_PASSWORD")
 			flags := []string{"--start-timeout", "1h", "--kafka-port", port}
 			if flaw == foreign.Addr().String() { // with isolation, that address leads to the test
 				flags = append(flags, "--isolation", "none")

@@ -45,7 +45,7 @@ func (r *discoveryRun) checkConnectedToKafka() error {
 func (r *discoveryRun) slowStartAdvice() string {
 	a := r.progress.activity
 	isStarting := !r.setup.hasInput() && len(a.connectedReplicas) > 0 && len(a.topicsRead) == 0 && a.exitCount == 0
-	if !isStarting || r.History.RunAlert(model.NotDrained) == nil {
+	if hasEndedByError := r.History == nil; hasEndedByError || !isStarting || r.History.RunAlert(model.NotDrained) == nil {
 		return ""
 	}
 	return fmt.Sprintf("It was still running after %v. If it needs longer to start, as on a busy machine, add a longer --start-timeout",
