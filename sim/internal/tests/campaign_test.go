@@ -27,12 +27,12 @@ func runCampaign(t *testing.T, c campaign.Campaign) *campaign.Report {
 
 func TestRightHopHolds(t *testing.T) {
 	effort.WholeOnly(t)
-	r := runCampaign(t, campaign.Campaign{World: copierWorld(2, copier), Seed: 3, Schedules: 200})
+	r := runCampaign(t, campaign.Campaign{World: copierWorld(2, copier), Seed: 3, Schedules: 400})
 	if r.Failure != nil {
 		t.Fatal(r.Failure.Message("not saved"))
 	}
 	// The runs without faults, from which the campaign learns the world, count.
-	if r.Schedules != 200 || r.Faults < 100 || len(r.Kills) < 10 || r.VirtualS < 2000 {
+	if r.Schedules != 400 || r.Faults < 100 || len(r.Kills) < 10 || r.VirtualS < 2000 {
 		t.Errorf("%d schedules, %d faults, kills at %d events, %.0f s: too little to prove a thing",
 			r.Schedules, r.Faults, len(r.Kills), r.VirtualS)
 	}

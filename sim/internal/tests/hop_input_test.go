@@ -57,9 +57,10 @@ func keeping(buffer int) func(context.Context) error {
 
 func TestShapesOverflowBuffers(t *testing.T) {
 	effort.WholeOnly(t)
+	bursts := []string{schedule.Bursts, schedule.Gaps, schedule.Quiet, schedule.Lull, schedule.Wide, schedule.Narrow}
+	backlogs, floods := []string{schedule.Backlog, schedule.NearLimit}, []string{schedule.Flood, schedule.HotPartition}
 	for buffer, loses := range map[int][]string{
-		3:  {schedule.Bursts, schedule.Gaps, schedule.Quiet, schedule.Lull, schedule.Backlog, schedule.Flood},
-		15: {schedule.Backlog, schedule.Flood}, 500: {schedule.Flood}, 5000: nil,
+		3: slices.Concat(bursts, backlogs, floods), 15: slices.Concat(backlogs, floods), 500: floods, 5000: nil,
 	} {
 		w := worldOfHop(t, sim.Hop{Run: keeping(buffer)})
 		for _, shape := range schedule.Inputs() {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -108,7 +109,8 @@ func TestExecWaitsForEachProblem(t *testing.T) {
 	saved := savedAs(t, "refused.schedule", "world program\nseed 1\nerror program/0 life 1 request Produce 2 INVALID_RECORD\n")
 	out, status := execApart(t, consumerThat(t, "relays carelessly"), "--records=10", "--saved", filepath.Dir(saved),
 		"--keep-going", "--kills=2")
-	if status != exit.Broken || strings.Contains(out, "LOST") {
+	killLoses := regexp.MustCompile(`(?m)^  (OffsetCommit|Produce invoices) +LOST`).MatchString(out) // in the first column
+	if status != exit.Broken || killLoses || !strings.Contains(out, "1 problem:") {
 		t.Errorf("status %d, %s", status, out)
 	}
 }

@@ -47,7 +47,7 @@ func TestExecChoosesItsClock(t *testing.T) {
 	}{
 		"--clock real":                          {program, "--clock=real"},
 		"the process bash is busy all the time": {after("while :; do :; done &"), "--clock="},
-		"is outside the test":                   {after(`printf 'GET / HTTP/1.0\r\n\r\n' >/dev/tcp/` + strings.Replace(mock.Listener.Addr().String(), ":", "/", 1) + ";"), "--clock="},
+		"outside the test":                      {after(`printf 'GET / HTTP/1.0\r\n\r\n' >/dev/tcp/` + strings.Replace(mock.Listener.Addr().String(), ":", "/", 1) + ";"), "--allow=" + mock.Listener.Addr().String()},
 	} {
 		t.Run(why, func(t *testing.T) {
 			t.Parallel()

@@ -69,7 +69,7 @@ func TestExecReset(t *testing.T) {
 	const counts, sink = "steps count bills:a commit", "--sink=cat $HOPCHECK_DIR/count"
 	runCases(t, "crash program/0 life 1 before request OffsetCommit 2", map[string]execCase{
 		"sum":     {counts, []string{sink + " || echo 0", "--reset=printf 100 >$HOPCHECK_DIR/count"}, exit.Broken, "is 111; without faults it is 110"},
-		"missing": {"topic", []string{"--sink=echo 100"}, 0, "add --reset"},
+		"missing": {"topic", []string{"--sink=echo 100"}, exit.Undecided, "Add --reset"},
 		"fails":   {counts, []string{sink, "--reset=echo denied >&2; false"}, exit.NotRun, "--reset: exit status 1: denied"},
 		"shared":  {counts, []string{sink, "--reset=true", "--workers=2"}, exit.Misused, "under another run"},
 	}, "fails")

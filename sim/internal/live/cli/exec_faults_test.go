@@ -134,22 +134,22 @@ func TestExecFaults(t *testing.T) {
 		status         int
 		meets          string
 	}{
-		"down, drops":     {"objects drops", "down P at call put 2 for 2s unavailable", exit.Broken, "failed 1, failed 1, failed 1"},
-		"down, exits":     {"objects", "down P at call put 2 for 5s throttled", 0, "503 Service Unavailable 2"},
-		"down, hangs":     {"", "down P at request Produce 2 for 1s hangs", 0, ""},
-		"down, slow":      {"", "down P at request OffsetCommit 2 for 1s slow", 0, ""},
-		"acks=1":          {"acks=1", "leader P at request Produce 2", exit.Broken, ""},
-		"acks=all":        {"", "leader P at request Produce 2", 0, ""},
-		"deploy":          {"objects", "deploy P at reply OffsetCommit 10", 0, "start 2, flushed 1"},
-		"deploy, lock":    {"locks", "deploy P at request Produce 2", 0, "locked 2, flushed 1"},
-		"deploy, port":    {"listens", "deploy P at request Produce 2\ndelay P request Produce 3 by 15s", 0, "start 3"},
-		"stop":            {"", "stop P at request Produce 2", 0, "flushed 1, start 2"},
-		"pause":           {"", "pause P at request Produce 2 for 1s", 0, "continued 1"},
-		"evict":           {"", "evict P at request OffsetCommit 2", 0, "UNKNOWN_MEMBER_ID"},
-		"late, async":     {"objects async", "delay P call put 2 by 2s\ncrash P before call put 2", exit.Broken, ""},
-		"record, exits":   {"", "error program record 7 request Produce 1 INVALID_RECORD", 0, "start 2"},
-		"record, ignores": {"ignores", "error program record 7 request Produce 1 INVALID_RECORD", exit.Broken, ""},
-		"late, waits":     {"", "delay P request Produce 2 by 1s\ncrash P before request Produce 2", 0, "start 2"},
+		"down drops":     {"objects drops", "down P at call put 2 for 2s unavailable", exit.Broken, "failed 1, failed 1, failed 1"},
+		"down exits":     {"objects", "down P at call put 2 for 5s throttled", 0, "503 Service Unavailable 2"},
+		"down hangs":     {"", "down P at request Produce 2 for 1s hangs", 0, ""},
+		"down slow":      {"", "down P at request OffsetCommit 2 for 1s slow", 0, ""},
+		"acks=1":         {"acks=1", "leader P at request Produce 2", exit.Broken, ""},
+		"acks=all":       {"", "leader P at request Produce 2", 0, ""},
+		"deploy":         {"objects", "deploy P at reply OffsetCommit 10", 0, "start 2, flushed 1"},
+		"deploy lock":    {"locks", "deploy P at request Produce 2", 0, "locked 2, flushed 1"},
+		"deploy port":    {"listens", "deploy P at request Produce 2\ndelay P request Produce 3 by 15s", 0, "start 3"},
+		"stop":           {"", "stop P at request Produce 2", 0, "flushed 1, start 2"},
+		"pause":          {"", "pause P at request Produce 2 for 1s", 0, "continued 1"},
+		"evict":          {"", "evict P at request OffsetCommit 2", 0, "UNKNOWN_MEMBER_ID"},
+		"late async":     {"objects async", "delay P call put 2 by 2s\ncrash P before call put 2", exit.Broken, ""},
+		"record exits":   {"", "error program record 7 request Produce 1 INVALID_RECORD", 0, "start 2"},
+		"record ignores": {"ignores", "error program record 7 request Produce 1 INVALID_RECORD", exit.Broken, ""},
+		"late waits":     {"", "delay P request Produce 2 by 1s\ncrash P before request Produce 2", 0, "start 2"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

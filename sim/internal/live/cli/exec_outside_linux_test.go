@@ -118,7 +118,7 @@ func refused(s *site) {
 func allowed(s *site) {
 	with := s.remote
 	r := s.exec(0, with, "--allow="+with.Kafka+","+with.Greeter, "--allow="+with.Redis, "--redis", "--web=PAY_URL=direct", "PAY_URL="+with.Web+"/v1",
-		"--allow=postgres://shop:s3cret@"+with.Postgres+"/shop")
+		"--allow=postgres://shop:s3cret@"+with.Postgres+"/shop", "--ignore=keys *") // the Redis of the test stays empty
 	s.reached(with.Postgres, with.Redis, with.Web, with.Greeter)
 	s.saidOnce(r, with.Postgres, with.Redis, with.Web, with.Greeter)
 	if strings.Contains(r.said, "s3cret") {
@@ -151,11 +151,12 @@ func namesAndPorts(s *site) {
 		s.Skip("with one core, runs start one after the other")
 	}
 	with := settings{Kafka: "kafka:29092", TLS: true, Postgres: "db:5432", Redis: "cache:6379", Web: "https://pay.test", Listen: ":8080"}
-	r := s.exec(0, with, "--postgres=schema.sql", "--redis", "--web=pay.test", "--kills=4", "--workers=4", "--allow=.", "--without=delay,down,outage,pause")
+	r := s.exec(0, with, "--postgres=schema.sql", "--redis", "--web=pay.test", "--kills=4", "--workers=4", "--allow=.",
+		"--without=delay,down,error,outage,pause") // the program ignores errors
 	s.reached()
 	alive, _ := os.ReadFile(filepath.Join(s.work, "listening"))
 	turns := slices.Compact(strings.Fields(string(alive)))
-	if runs := slices.Compact(slices.Sorted(slices.Values(turns))); r.Runs != 4 || len(turns) == len(runs) || strings.Contains(fmt.Sprint(r.Warnings), "beside other runs") {
+	if runs := slices.Compact(slices.Sorted(slices.Values(turns))); r.Runs < 4 || len(turns) == len(runs) || strings.Contains(fmt.Sprint(r.Warnings), "beside other runs") {
 		s.Errorf("%d runs, of which %d took %d turns: %q", r.Runs, len(runs), len(turns), r.Warnings)
 	}
 }

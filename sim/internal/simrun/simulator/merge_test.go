@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/hopcheck/hopcheck/sim/internal/explain/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/terminal/exit"
 	"github.com/hopcheck/hopcheck/sim/internal/testkit/effort"
 )
@@ -19,25 +21,34 @@ func TestShards(t *testing.T) {
 		call    string
 		differs []string
 	}{
-		{"run --world player --schedules 140 --seed 3 --coverage", nil}, // the third shard is empty
+		// Random runs build on the earlier ones of their shard, so they differ from those of one machine. Two shards may find one retry.
+		{"run --world player --schedules 141 --seed 3 --coverage", []string{
+			"Kills", "VirtualS", "Struck", "Missed", "KilledAt", "Never", "Seen", "Evidence", "Walked", "Schedule", "Runs",
+		}},
 		// Each shard runs the schedule without faults.
 		{"explore --world player --verb crash", []string{"Schedules", "Wanted", "VirtualS"}},
 	} {
 		t.Run(test.call, func(t *testing.T) {
 			whole, _, _ := runProgram(t, strings.Fields(test.call+" --json")...)
 			merge := []string{"merge", "--json"}
+			kills := 0
 			for i := 3; i > 0; i-- {
 				out, _, _ := runProgram(t, strings.Fields(fmt.Sprintf("%s --json --shard %d/3", test.call, i))...)
 				merge = append(merge, file(t, "shard.jsonl", out))
+				kills += linesOf(t, out)[0].Kills
 			}
 			out, stderr, status := runHere(merge...)
 			if status != 0 {
 				t.Fatalf("status %d: %s%s", status, out, stderr)
 			}
+			if merged := linesOf(t, out)[0].Kills; merged != kills || kills == 0 {
+				t.Errorf("the shards have %d kills, and their merged result %d", kills, merged)
+			}
 			ignored := cmp.FilterPath(func(p cmp.Path) bool {
 				return slices.Contains(test.differs, strings.TrimPrefix(p.Last().String(), "."))
 			}, cmp.Ignore())
-			if diff := cmp.Diff(linesOf(t, whole), linesOf(t, out), ignored); diff != "" {
+			anyOrder := cmpopts.SortSlices(func(a, b cover.Row) bool { return a.Name < b.Name })
+			if diff := cmp.Diff(linesOf(t, whole), linesOf(t, out), ignored, anyOrder); diff != "" {
 				t.Errorf("-one machine +shards:\n%s", diff)
 			}
 			out, _, status = runHere(slices.Delete(merge, 3, 4)...)
