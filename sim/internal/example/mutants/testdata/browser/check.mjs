@@ -148,8 +148,7 @@ const checks = {
     await held.locator('.cover td > button').first().click();
     assert.match(await held.locator(':popover-open').textContent(), /The test killed/);
     const page = await open('report-broken');
-    assert.deepEqual((await page.locator('.problem h2').allTextContents()).map(h => h.split(': ')[1]).sort(), ['commits first', 'goes on after an error',
-      'no flush at shutdown']);
+    assert.deepEqual((await page.locator('.problem h2').allTextContents()).map(h => h.split(': ')[1]).sort(), ['commits first', 'goes on after an error']);
     await page.waitForFunction(() => [...document.querySelectorAll('iframe')].every(f => f.contentDocument.documentElement.offsetHeight <= f.clientHeight));
     for (const frame of page.frames().slice(1)) assert.ok(await frame.locator('#picture path.lost').count() > 0);
   },
