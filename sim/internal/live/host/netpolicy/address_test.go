@@ -4,6 +4,8 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -23,6 +25,18 @@ func TestParse(t *testing.T) {
 		if (err != nil) != (want == "") || err == nil && a.String() != want || err != nil && strings.Contains(err.Error(), "secret") {
 			t.Errorf("%q: got %v, %v, want %q", text, a, err, want)
 		}
+	}
+}
+
+func TestCommaInNameOfFolder(t *testing.T) {
+	folder := filepath.Join(t.TempDir(), "orders,old")
+	if err := os.Mkdir(folder, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	var got Addresses
+	err := got.Replace([]string{folder, "db:3306,/tmp/mysql.sock"})
+	if want := []string{folder, "db:3306", "/tmp/mysql.sock"}; err != nil || !slices.Equal(got.GetSlice(), want) {
+		t.Errorf("got %q, %v, want %q", got.GetSlice(), err, want)
 	}
 }
 

@@ -31,6 +31,9 @@ func (f *Addresses) HasServer() bool { return len(*f) > len(f.Files()) }
 func (f *Addresses) Type() string { return "stringArray" }
 
 func (f *Addresses) Set(text string) error {
+	if _, err := os.Lstat(text); err == nil && strings.Contains(text, "/") { // the name of a file may have a comma
+		return f.Append(text)
+	}
 	for one := range strings.SplitSeq(text, ",") {
 		if err := f.Append(one); err != nil {
 			return err
@@ -53,7 +56,12 @@ func (f *Addresses) Append(text string) error {
 
 func (f *Addresses) Replace(texts []string) error {
 	*f = nil
-	return f.Set(strings.Join(texts, ","))
+	for _, text := range texts {
+		if err := f.Set(text); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (f *Addresses) GetSlice() (texts []string) {
