@@ -47,8 +47,8 @@ func onlyWithAllCases(t *testing.T) {
 func TestRunWithRelay(t *testing.T) {
 	onlyWithAllCases(t)
 	r := resultOf(t, runPackage(t, "TestRelay", nil))
-	if r.status != 0 || r.answers["at least once"] != "held" || len(r.histories) != 2 {
-		t.Errorf("status %d after %d runs, want 0 after 2:\n%s", r.status, len(r.histories), r.output)
+	if r.status != 0 || r.answers["at least once"] != "held" || r.answers["exactly once"] != "no" {
+		t.Errorf("status %d, want 0, no loss, and a duplicate from the relay:\n%s", r.status, r.output)
 	}
 }
 
