@@ -46,6 +46,9 @@ type HopSettings struct {
 	Timing, InputTiming policy.Timing
 	// TimePerRecord is the [engine.TimePerRecord] of the baseline.
 	TimePerRecord time.Duration
+	// EventsApart is added to the time between two events of an entity at [input.SlowPace]. So a program that gathers records also gets
+	// them one by one.
+	EventsApart time.Duration
 	// EndWait is how long a run goes on after all input is processed, default [engine.Settle]. EndWaitAfterFaults is how long it goes
 	// on after faults have ended, if that is longer. With 1 s and 30 s, a run that has committed all at 20 s ends its faults at 21 s,
 	// and ends at 51 s.

@@ -5,11 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/decide/policy"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/verdict"
+	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/play/input"
 	"github.com/hopcheck/hopcheck/sim/internal/simulation/simulate"
 )
@@ -19,6 +22,9 @@ import (
 func findOutput(runs *discoveryRuns, f Found) (_ Found, err error) {
 	if err := checkKeepsNoState(runs, f); err != nil {
 		return f, err
+	}
+	if f.Hop.source.HasEntities() {
+		f.World.Hop.EventsApart = eventsApart(runs.last, f.Hop.timing)
 	}
 	if f.Behaviour, err = playBaseline(runs, f); err != nil {
 		return f, err
@@ -45,6 +51,14 @@ func findOutput(runs *discoveryRuns, f Found) (_ Found, err error) {
 	}
 	b.Claims, err = f.Hop.claimsOfRequests(*b)
 	return f, err
+}
+
+// eventsApart returns a time within which the program writes what it has gathered. A run may show only a part of a timer's period.
+func eventsApart(usual *model.History, t policy.Timing) time.Duration {
+	if t.FlushPeriod() > 0 {
+		return t.UntilNextFlush(0)
+	}
+	return 2 * engine.LongestWait(usual).Truncate(time.Second)
 }
 
 // playBaseline runs the program at other paces than runs.last has, and returns the behaviour with what all runs agree on. Some

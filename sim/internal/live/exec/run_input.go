@@ -139,7 +139,7 @@ func (in *runInput) recordsOfRound(number int, s schedule.Schedule, pace input.P
 		all = simulate.Ordered(all, partitions, plan.Reader.Identify, in.setup.spec.RecordOrder)
 		span, timing.Period = in.orderedInputDuration(), 0 // a batch keeps their order
 	} else {
-		all = simulate.AtPace(pace, all, partitions)
+		all = simulate.AtPace(pace, all, partitions, in.setup.world.Hop.EventsApart)
 	}
 	if pace == input.TailPace {
 		first += plan.Records - len(all)

@@ -32,6 +32,27 @@ func TimePerRecord(runs ...*model.History) (least time.Duration) {
 	return least
 }
 
+// LongestWait returns for how long a program has kept a record before it wrote its ID. It is about 0 unless the program gathers records.
+func LongestWait(h *model.History) (longest time.Duration) {
+	fetchedAt := make(map[string]time.Duration) // by ID, until its next write
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		fetches := e.Kind == model.Reply && e.Op == "Fetch"
+		writes := e.Kind == model.Return && e.Meaning().Does != model.Reads || e.Kind == model.Request && e.Op == "Produce" && e.Proc != Feeder
+		for j := range e.Parts {
+			for _, id := range idsIn(&e.Parts[j]) {
+				if at, waits := fetchedAt[id]; fetches && id != "" {
+					fetchedAt[id] = e.At
+				} else if writes && waits {
+					longest = max(longest, e.At-at)
+					delete(fetchedAt, id)
+				}
+			}
+		}
+	}
+	return longest
+}
+
 // Patience returns for how long the program may make no progress, if that is usual for other programs. Beside [Retries.Patience], it
 // allows for a program that writes only at the end of a poll. That gets twice its [TimePerRecord] for each record that it has fetched
 // and not committed: 20 minutes for 600 records of 1 s each.

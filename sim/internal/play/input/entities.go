@@ -178,6 +178,15 @@ func Together(in engine.Input) engine.Input {
 	return in
 }
 
+// Apart returns an input in which each event comes so much later after the one before it.
+func Apart(in engine.Input, by time.Duration) engine.Input {
+	in.Related = slices.Clone(in.Related)
+	for i, r := range in.Related {
+		in.Related[i].After += max(r.After/Lag, 0) * by
+	}
+	return in
+}
+
 // SharedID returns two samples that have the same ID and other values, and its field. They may be events of one entity.
 // All are "" if there are none, or if the samples are entities already.
 func (s *Source) SharedID() (first, second, field string) {

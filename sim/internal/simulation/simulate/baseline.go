@@ -90,7 +90,7 @@ func (p *Paces) At(pace input.Pace) scenario.World {
 		if p.FirstInput == nil {
 			p.FirstInput = p.selected(drawn)
 		}
-		all := AtPace(pace, BaselineInput(p.FirstInput, p.oncePerEvent), int(w.Hop.Partitions))
+		all := AtPace(pace, BaselineInput(p.FirstInput, p.oncePerEvent), int(w.Hop.Partitions), w.Hop.EventsApart)
 		if pace == input.SlowPace && w.Hop.InputTiming.Batch > 0 { // one request for each of 20,000 records would be slow
 			for i := range all {
 				all[i].At = all[i].At.Truncate(time.Second / 2)

@@ -50,7 +50,7 @@ func Ordered(records []engine.Input, partitions int, identify tap.Identify, orde
 	}
 	partition, known := partitionOf(all, partitions)
 	if !known {
-		return AtPace(input.SlowPace, all, partitions)
+		return AtPace(input.SlowPace, all, partitions, 0)
 	}
 	latestTurn := make(map[int]int) // by partition
 	indexes := make([]int, len(all))

@@ -19,8 +19,9 @@ const (
 	AnotherDay = (401*24+7)*time.Hour + 13*time.Minute + 17*time.Second
 )
 
-// AtPace returns the input of a topic with so many partitions at a pace. The order within a partition stays.
-func AtPace(pace input.Pace, all []engine.Input, partitions int) []engine.Input {
+// AtPace returns the input of a topic with so many partitions at a pace. The order within a partition stays. eventsApart is
+// [scenario.HopSettings].EventsApart.
+func AtPace(pace input.Pace, all []engine.Input, partitions int, eventsApart time.Duration) []engine.Input {
 	all = slices.Clone(all)
 	switch pace {
 	case input.UsualPace:
@@ -33,6 +34,9 @@ func AtPace(pace input.Pace, all []engine.Input, partitions int) []engine.Input 
 	case input.SlowPace:
 		if partition, known := partitionOf(all, partitions); known {
 			slices.SortStableFunc(all, func(a, b engine.Input) int { return cmp.Compare(partition(b), partition(a)) })
+		}
+		for i, in := range all {
+			all[i] = input.Apart(in, eventsApart)
 		}
 		return spaced(all, slowGapFor(len(all)))
 	}

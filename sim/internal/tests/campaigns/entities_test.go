@@ -1,6 +1,7 @@
 package campaigns
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -27,6 +28,7 @@ const (
 	created = `{"type":"created","orderId":"ORD-1001","cents":1200,"customer":"Ada Lovelace"}` + "\n"
 	paid    = `{"type":"paid","orderId":"ORD-1001"}` + "\n"
 	shipped = `{"type":"shipped","orderId":"ORD-1001"}` + "\n"
+	deleted = `{"type":"deleted","orderId":"ORD-1001"}` + "\n"
 )
 
 type orderEvent struct {
@@ -56,6 +58,16 @@ func (o orders) set(e orderEvent) error {
 func (o orders) advance(e orderEvent) error {
 	_, err := o.db.Exec(o.ctx, `insert into orders values ($1, $2) on conflict (id) do update set status = $2
 		where orders.status < $2`, e.OrderID, e.Type)
+	return err
+}
+
+// mirror keeps a copy of each order until it is deleted.
+func (o orders) mirror(e orderEvent) error {
+	if e.Type == "deleted" {
+		_, err := o.db.Exec(o.ctx, "delete from orders where id = $1", e.OrderID)
+		return err
+	}
+	_, err := o.db.Exec(o.ctx, "insert into orders values ($1, $2) on conflict (id) do update set status = $2", e.OrderID, e.Type)
 	return err
 }
 
@@ -133,9 +145,9 @@ func unlessPaid(do func(orderEvent) error) func(orderEvent) error {
 	}
 }
 
-// byType sorts a poll so that shipped comes before paid.
+// byType sorts a poll so that deletes come first, and shipped before paid.
 func (o orders) byType(do func(orderEvent) error) error {
-	turn := []string{"created", "shipped", "paid"}
+	turn := []string{"deleted", "created", "shipped", "paid"}
 	slices.SortStableFunc(o.events, func(a, b orderEvent) int { return slices.Index(turn, a.Type) - slices.Index(turn, b.Type) })
 	return o.each(do)
 }
@@ -207,9 +219,11 @@ func eventsIn(t *testing.T, topic, text string) sim.Samples {
 func TestEntities(t *testing.T) {
 	servertest.Need(t)
 	notices := []sim.Sink{{Name: "table *", Role: sim.Ignored}}
+	mirrored := sim.Hop{Sinks: []sim.Sink{{Name: "table orders", Role: sim.Results}}}
 	for name, c := range map[string]struct {
 		handle  func(orders) error
-		topics  bool // paid comes from another one
+		topics  bool   // paid comes from another one
+		last    string // the event in the place of shipped
 		gathers time.Duration
 		hop     sim.Hop
 		broken  string
@@ -272,6 +286,21 @@ func TestEntities(t *testing.T) {
 			handle: func(o orders) error { return o.byType(o.notify) }, gathers: 20 * time.Second,
 			hop: sim.Hop{Sinks: notices, Claims: []sim.Claim{sim.InOrder}}, broken: "reordered/orders",
 		},
+		"deletes first": {
+			handle: func(o orders) error { return o.byType(o.mirror) }, last: deleted, hop: mirrored, broken: "reordered/orders-events",
+		},
+		"gathers, and deletes": {handle: func(o orders) error { return o.each(o.mirror) }, last: deleted, gathers: 5 * time.Second, hop: mirrored},
+		"gathers, and deletes first": {
+			handle: func(o orders) error { return o.byType(o.mirror) }, last: deleted, gathers: 8 * time.Second, hop: mirrored,
+			broken: "reordered/orders-events",
+		},
+		"gathers for long, and deletes": {
+			handle: func(o orders) error { return o.each(o.mirror) }, last: deleted, gathers: 10 * time.Minute, hop: mirrored,
+		},
+		"gathers for long, and deletes first": {
+			handle: func(o orders) error { return o.byType(o.mirror) }, last: deleted, gathers: 10 * time.Minute, hop: mirrored,
+			broken: "reordered/orders-events",
+		},
 		"gathers two topics": {
 			handle: func(o orders) error { return o.each(o.advance) }, topics: true, gathers: 5 * time.Second,
 			hop: sim.Hop{Sinks: []sim.Sink{{Name: "table orders", Latest: true}}},
@@ -283,7 +312,7 @@ func TestEntities(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			effort.WholeOnly(t, "shipped_before_paid", "looks_up_a_value")
 			h := c.hop
-			h.Run, h.Input = ordersProgram(c.handle, c.gathers, "orders"), []sim.Samples{eventsIn(t, "orders", created+paid+shipped)}
+			h.Run, h.Input = ordersProgram(c.handle, c.gathers, "orders"), []sim.Samples{eventsIn(t, "orders", created+paid+cmp.Or(c.last, shipped))}
 			if c.topics {
 				h.Run = ordersProgram(c.handle, c.gathers, "orders", "payments")
 				h.Input = []sim.Samples{eventsIn(t, "orders", created), eventsIn(t, "payments", paid), eventsIn(t, "orders", shipped)}
