@@ -15,7 +15,7 @@ func TestHelp(t *testing.T) {
 	}{
 		{causes, 0, "# Dual write\n", "](../"},
 		{causes + "#commits-first", 0, "# Commits first\n", "# Dual write"},
-		{causes + "#commits-first", 0, "**Cure:** Commit an offset only", "acks=all"},
+		{causes + "#commits-first", 0, "**Cure:** Commit a record's offset only", "acks=all"},
 		{causes + "#weak-acks", 0, "**Cure:** Set acks=all", "# Dual write"},
 		{"docs", 0, causes, "docs/decisions/"},
 		{"docs/none", misused, causes, "docs/decisions/"},

@@ -116,7 +116,7 @@ func commitsAndSends(cure string) sim.Hop {
 func trying(times int) func(string) sim.Hop {
 	return func(cure string) sim.Hop {
 		return posting(func(j job) {
-			for try := 0; try < times || cure == "try again until it works" || j.Ctx.Err() != nil; try++ {
+			for try := 0; try < times || cure == "retry until the write succeeds" || j.Ctx.Err() != nil; try++ {
 				if j.Try(j.Ctx.Err); !j.Failed(func() { j.post() }) {
 					return
 				}

@@ -99,11 +99,11 @@ type Cause struct{ Name, Cure string }
 
 // All are the causes, with their usual cures.
 var All = []Cause{
-	{DeletesCommitted, "After a timeout or a status 5xx, a commit may be stored. Keep its files then: a file that is in no version " +
-		"does no harm."},
+	{DeletesCommitted, "After a timeout or a status 5xx, the commit may have succeeded. So keep its data files. A file that the table does not " +
+		"list is harmless."},
 	{ReusesFileName, "Give each file of a table a name that never comes again, not even after a restart, such as a UUID."},
-	{OverwritesCommit, "Put each entry of the log with If-None-Match: *, and take the next version after the status 412. " +
-		"A check before the PUT is not enough."},
+	{OverwritesCommit, "Upload each log entry with the header If-None-Match: *. After the status 412, try the next version. It is not enough " +
+		"to check first whether the entry exists."},
 	{OverwritesRows, "Append, or merge by the ID of the record. If you overwrite a table or a partition, include all its current rows."},
 	{NewCheckpoint, "Give the query the same checkpointLocation at each start, and keep that folder for as long as the table."},
 	{SharedGroup, "Give each program its own group ID."},
@@ -112,53 +112,51 @@ var All = []Cause{
 	{StartsAtEnd, "Let a group without a committed offset start at the beginning: auto.offset.reset=earliest, or the same in your client."},
 	{UnreadPartition, "Subscribe to the topic in a group, and let the client watch its partitions. If you assign them yourself, list them " +
 		"again every few minutes."},
-	{StateBehind, "Write each change of the state to a changelog topic, in the transaction of the results."},
+	{StateBehind, "Write each state change to a changelog topic, in the same transaction as the output."},
 	{KeyCollides, "Make the key from the ID of the event, or from topic, partition and offset together."},
 	{WeakAcks, "Set acks=all in the producer."},
-	{ParksGood, "Mark a row as failed, or raise its count of tries, only if a server refuses the record itself, " +
-		"as with MESSAGE_TOO_LARGE or the status 400. After a timeout, an outage or a restart, leave the row waiting and try again."},
+	{ParksGood, "Count a try as failed only if a server refuses the record itself, as with MESSAGE_TOO_LARGE or the status 400. After a " +
+		"timeout, an outage or a restart, keep the row and try again."},
 	{ConfirmsFirst, "Confirm a position only after the broker has acknowledged each record up to it. If your library confirms by itself, turn that off."},
-	{ResumesLate, "Use a slot that is not temporary, and resume at its confirmed position, not at the end of the log. " +
-		"The start LSN 0/0 asks for that position."},
+	{ResumesLate, "Use a permanent replication slot. Resume at its confirmed position, and not at the end of the log. To do so, start at the " +
+		"log position (LSN) 0/0."},
 	{PassesNumber, "Do not select rows by id > last_id or by time: rows can commit in another order. Select the rows that are not " +
 		"sent yet, and mark or delete each one after the broker has acknowledged it."},
 	{EventFirst, "Insert the event into an outbox in the same transaction as the data, and let a relay send it. Sending it after the commit " +
 		"is not enough: the process can die between the two."},
-	{TooHigh, "For each partition, commit the last finished offset + 1. The position of a consumer is already the next offset. " +
+	{TooHigh, "For each partition, commit the last finished offset + 1. Add nothing to the consumer's position, which is already the next offset. " +
 		"Never commit the high watermark."},
-	{Cancelled, "Do not commit a record whose work the shutdown has cancelled, nor a later one of its partition. It then comes again " +
-		"after the restart."},
+	{Cancelled, "If the shutdown cancels a record's work, do not commit that record, or any later one of its partition."},
 	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was skipped or cancelled."},
 	{NoWait, "Wait for the response to each write, and check its error, before you commit the offset or answer the request."},
-	{CommitsFirst, "Commit an offset only after each write of its record has got a response without an error. " +
-		"If you can only configure the program, look for a setting that does so."},
+	{CommitsFirst, "Commit a record's offset only after all its output has been written successfully. If you cannot change the code, look for " +
+		"a setting that commits after the writes."},
 	{GivesUp, "After the last try, exit the process without a commit, or write a dead letter and commit only if that has worked."},
-	{GoesOn, "After an error, do not go on to the next record: try again until it works, exit the process without a commit, " +
-		"or write a dead letter and commit only if that has worked."},
+	{GoesOn, "After an error, retry until the write succeeds. Or exit the process without a commit. Or write a dead letter, and commit only if " +
+		"that succeeds."},
 	{MarkerFirst, "Write the marker in the same transaction as the work. If repeated work is acceptable, you can write the marker after the work."},
-	{DualWrite, "Make the second write also for a record that is known. Or put that write into an outbox, " +
-		"in the transaction of the first write."},
+	{DualWrite, "Make the second write even if the first is already there. Or store the event in an outbox table, in the same transaction as " +
+		"the data, and publish it from there."},
 	{ShortMemory, "Remember a record's ID until its offset is committed. If the topic may be replayed, " +
 		"remember the ID for longer than the retention of the topic."},
-	{NotIdempotent, "Let a repeated record change nothing. In a database, store its ID as a unique key in the same transaction, " +
-		"and skip a known ID (PostgreSQL: ON CONFLICT DO NOTHING; MySQL: catch the error 1062; MongoDB: an upsert). " +
-		"To a web service, send the ID as the idempotency key. From topic to topic, use a Kafka transaction."},
+	{NotIdempotent, "Make a repeated write harmless. In a database, store the record's ID as a unique key, in the same transaction as the " +
+		"result, and skip a known ID (PostgreSQL: ON CONFLICT DO NOTHING; MySQL: catch the error 1062; MongoDB: an upsert). " +
+		"For a web service, send the ID as the idempotency key. Between topics, use a Kafka transaction."},
 	{NoLastCommit, "Finish and commit the current records in the callback for revoked partitions, and at SIGTERM. " +
 		"In Go, give the last commit a context that is not cancelled." + killStillRepeats},
 	{MovesBack, "Commit only offsets above the last committed one, and drop those of a partition when it is revoked or lost." + killStillRepeats},
-	{TwoReaders, "Subscribe to the topic in one consumer group. A group ID alone divides nothing if you assign the partitions yourself." +
+	{TwoReaders, "Let all replicas subscribe with the same group ID. If you assign partitions yourself, Kafka does not divide them." +
 		killStillRepeats},
 	{PutsBack, "Give the program a topic of its own for retries, which no other group reads."},
 	{SkipsOlder, "Send a row only if no older row of its key is unsent. The simplest way is one sender that always takes the oldest rows."},
 	{Overtaken, "After a write has failed, hold back the later records of its key until it has succeeded."},
 	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer."},
-	{StaleFirstTry, "A request can still arrive after its timeout. Let the server refuse old data by its version. " +
+	{StaleFirstTry, "Send a version with each write, so that the server can refuse an older one. " +
 		"With S3 or HTTP, send If-Match with the ETag that you have read. For a new object, send If-None-Match: *."},
 	{OldLogin, "Log in again before the token expires, and also after the status 401. Or exit the process at that status."},
 	{IdleConnection, "After an error of a connection, open a new one and send the request again. Or close idle connections before the server does."},
-	{SlowPoll, "Take fewer records in each poll, or let the group wait longer than their work takes: raise max.poll.interval.ms."},
-	{Evictions, "Let the group wait longer than the work for one poll takes: raise the rebalance timeout (max.poll.interval.ms), " +
-		"or take fewer records in each poll."},
+	{SlowPoll, "Take fewer records in each poll. Or raise max.poll.interval.ms above the time that one poll's records need."},
+	{Evictions, "Raise the rebalance timeout (max.poll.interval.ms) above the time that one poll's records need. Or take fewer records in each poll."},
 	{Poison, "Distinguish a bad record from a failing server. Write a bad record to a dead-letter topic, and then commit it."},
 	{OneBehind, "Commit the offset of the next record to read: that of the finished record plus 1."},
 	{WaitsAtGap, "Do not expect consecutive offsets. Keep the offsets that were delivered, and commit up to the first of them " +
@@ -169,30 +167,29 @@ var All = []Cause{
 	{FailedStart, "Exit the process if a step of its start fails, or repeat that step until it works. Take no records before that."},
 	{Stops, "Exit the process when its consumer stops, so that it is started again."},
 	{Stalls, "Exit the process after an error from which it does not recover, so that it is started again."},
-	{Unhandled, "Handle each record that a poll returns before you commit or poll again. Do so also in a poll at the start, and after another " +
-		"record has failed. Never seek past an unhandled record. Or commit only up to the last record that you have handled."},
-	{MarkerOfFailedWork, "If the work fails, roll the transaction back, so that its marker goes too. Catch the error outside of the transaction."},
+	{Unhandled, "Never commit or seek past a record that you have not handled. This also applies to the records of the first poll, and to " +
+		"those that follow a failed record."},
+	{MarkerOfFailedWork, "If the work fails, roll the transaction back, which also removes the marker. Catch the error outside of the transaction."},
 	{MarksUnsent, "Mark or delete exactly the rows that were sent, by their IDs. A range of IDs, or the whole table, can include unsent rows."},
 	{OtherRecordsData, "Make a new object for each record of a batch, instead of filling the same one again."},
 	{KeyInParallel, "Give all records of a key to one worker, in their order. A lock for each key is not enough: it does not keep that order."},
 	{LostUpdate, "Compute the new value in the statement, as in SET total = total + 5. Or read the row FOR UPDATE, in the transaction that writes it."},
 	{NoTimeout, "Give each call a timeout. After it, open a new connection and try again, or exit the process."},
-	{AbortedTransaction, "After an error, PostgreSQL refuses the rest of the transaction. Avoid an expected error, as by ON CONFLICT or " +
-		"IF NOT EXISTS, or roll back to a savepoint before you go on."},
+	{AbortedTransaction, "Avoid the error with ON CONFLICT or IF NOT EXISTS. Or roll back to a savepoint before you go on."},
 	{ReordersPoll, "Write the records of a key in the order of their offsets, or only the last one of each key."},
 	{KeyTwiceInBatch, "Put only the last record of each key into the statement, or make one statement for each record."},
 	{DropsPoll, "A poll that only waits for the assignment can return records too. Handle them, or seek back to them."},
 	{FullBatchOnly, "Also finish and commit a batch that is not full: after each poll, or by a timer."},
-	{StateInMemory, "Keep the state in a store, and change it in one transaction with the ID or the offset of the record."},
+	{StateInMemory, "Keep the state in a store, and save the record's ID or offset in the same transaction."},
 	{PartitionError, "A poll can have records of some partitions and errors of others. Handle its records in any case."},
-	{DropsLate, "One partition can fall minutes behind the others. Measure how late a record is within its own partition, or against the " +
-		"time of the slowest partition. Write a record that is still too late to a dead-letter topic."},
+	{DropsLate, "To decide whether a record is late, compare it with the newest record of its own partition, or of the slowest partition. " +
+		"Write a record that is still too late to a dead-letter topic."},
 	{KeyMoves, "Choose the partition from the key and the total number of partitions, including those without a leader. " +
 		"If that partition has no leader, wait."},
 	{ReusesName, "A name that is used again replaces older records. Use names that never come again, not even after a restart: " +
 		"a UUID, or the partition with the first and the last offset. A counter or a date is not enough."},
-	{DeletesOnlyCopy, "A committed record does not come again. So delete an old copy only after each write of its content " +
-		"has got a response without an error, also when the program recovers at its start."},
+	{DeletesOnlyCopy, "A committed record does not come again. So delete an old copy only after the new one has been written successfully. " +
+		"Follow this rule in your recovery code too."},
 	{NameFromClock, nameByRecord},
 	{SharedPosition, "A row is skipped if the relay stops between two rows with the same position. Sort and resume by a unique position, " +
 		"such as the time together with the primary key. Or select the rows that are not sent yet, and mark or delete each one after " +

@@ -5,7 +5,7 @@ import "slices"
 // The cures of this file replace the usual one of a cause, if that is what the program does already, or cannot help.
 
 const (
-	commitAfterWrites  = "Commit an offset only after each write of its record has got a response without an error."
+	commitAfterWrites  = "Commit a record's offset only after all its output has been written successfully."
 	commitFinishedOnly = "If the records of a partition are handled at the same time, commit only up to the first one that is not finished."
 
 	killStillRepeats = " A kill can still repeat a record, unless its write is idempotent."
@@ -85,12 +85,12 @@ var curesForHandover = choices{
 
 var curesForCommitThatMovesBack = choices{
 	{not(repeatIsNeedless), "No client can stop a commit that is under way, so even a committed record can come again. " +
-		"Let a repeated record change nothing: store its ID as a unique key, or send it as the idempotency key."},
+		"Make a repeated write harmless: store the record's ID as a unique key, or send it as the idempotency key."},
 }
 
 var curesForEviction = choices{
 	{silentDuringWork, "The member sends no heartbeats during its work. Send them, or raise the session timeout above the time of that work."},
-	{oneRecordTakesTooLong, "Let the group wait longer than the work for one poll takes: raise the rebalance timeout (max.poll.interval.ms)."},
+	{oneRecordTakesTooLong, "Raise the rebalance timeout (max.poll.interval.ms) above the time that one poll's records need."},
 }
 
 var curesForTwoWritesOfRequest = choices{

@@ -16,8 +16,8 @@ var explanations string
 
 // causes joins the explanation of each cause with its general cure.
 func causes(s *source, p *page) {
-	p.text("# Causes of failures\n\nIf [a failure](../guides/failures.md#the-cause) shows a common mistake, it names one of these causes. " +
-		"This page has the general cure. The failure may print a more exact one, or a setting for your client or framework.")
+	p.text("# Causes of failures\n\nIf Hopcheck recognizes a common mistake, [it prints](../guides/failures.md#the-cause) one of these causes. " +
+		"This page gives the general cure. The test may print a more exact cure, such as a setting of your client.")
 	cures := make(map[string]string)
 	for _, c := range cause.All {
 		cures[c.Name] = c.Cure

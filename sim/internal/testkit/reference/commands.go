@@ -52,19 +52,23 @@ func goTestFlags(s *source, p *page) {
 	p.table(rows)
 }
 
+// auditWords stand for what an audit fills into its reasons.
+var auditWords = strings.NewReplacer("{to}", "the output", "{from}", "the input", "{id}", "ID", "{branch}", "a branch of a table",
+	"; {hint}", "", ": {effect}", "", ": {record}", "")
+
 func auditReasons(s *source, p *page) {
 	cli := s.in("sim/internal/live/cli")
-	var harmless, undecided []string
+	var harmless []string
+	rows := [][]string{{"Reason", "The records"}}
 	for _, reason := range elements(cli.declared("reasons")) {
 		fields := elements(reason)
-		if name := cli.text(fields[2]); types.ExprString(fields[1]) == "true" {
+		name := cli.text(fields[2])
+		if types.ExprString(fields[1]) == "true" {
 			harmless = append(harmless, name)
-		} else {
-			undecided = append(undecided, name)
 		}
+		rows = append(rows, []string{code(name), auditWords.Replace(cli.text(fields[3]))})
 	}
-	p.text("## Reasons of an audit\n`live audit` explains why it has not judged a record. With `--json`, the field `reasons` counts "+
-		"these records by reason. The audit can still pass with %s. These reasons leave the audit undecided: %s.\n\n"+
-		"`branch` means output only on another branch of a table. `right` means that the right DescribeConfigs is missing. "+
-		"`doubtful` is a possible duplicate. `earlier` means that a record before `--last` may be the lost one.", code(harmless...), code(undecided...))
+	p.text("## Reasons of an audit\nSometimes `live audit` cannot say whether a record is lost. With `--json`, the field `reasons` counts "+
+		"such records. The audit can pass with %s. All other reasons leave it undecided.", code(harmless...))
+	p.table(rows)
 }

@@ -3,9 +3,9 @@ package reference
 import "github.com/hopcheck/hopcheck/props"
 
 func guesses(_ *source, p *page) {
-	p.text("# Guesses of the judge\n\nHopcheck makes these guesses from [the baseline](../explanations/judge.md#the-baseline), its runs without faults. " +
-		"The last column names the Go field that overrides a guess. Most fields also have [a flag](../guides/verdicts.md#statements). " +
-		"`Role` says whether a sink has results (the default), has dead letters, or is ignored.")
+	p.text("# Guesses about your output\n\nHopcheck learns the right output from runs without faults, called [the " +
+		"baseline](../explanations/judge.md#the-baseline). For that, it makes guesses about each sink: a topic, table or other place where your " +
+		"program writes. You can [correct a wrong guess](../guides/verdicts.md#statements) with a flag or a Go field. The tables below name that field.")
 	assumed := [][]string{{"If", "Then", "Override"}}
 	asked := [][]string{{"If", "Then", "Override"}}
 	for _, g := range props.Guesses() {
@@ -17,6 +17,7 @@ func guesses(_ *source, p *page) {
 	}
 	p.text("## Guesses without a question")
 	p.table(assumed)
-	p.text("## Guesses with a question\nIf a run is correct only under one of these guesses, the test [asks you](../guides/verdicts.md#questions).")
+	p.text("## Guesses with a question\nThese guesses are less safe. If a run would pass only because of one, the test [prints a " +
+		"question](../guides/verdicts.md#questions), and does not pass until you answer.")
 	p.table(asked)
 }

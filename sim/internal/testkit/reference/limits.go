@@ -18,8 +18,8 @@ func limits(s *source, p *page) {
 }
 
 func budgets(p *page) {
-	p.text("## Budgets\nBudgets keep a test from using up the machine. A run over a budget ends the test with status 3, " +
-		"and a sample over a budget with status 2. The test then has no verdict, unless an earlier run has failed. No flag changes a budget.")
+	p.text("## Budgets\nA budget is a fixed limit that keeps a test from using up the machine. If a run exceeds one, the test ends with exit " +
+		"status 3. If one of your sample records does, the status is 2.")
 	rows := [][]string{{"Budget for", "It counts", "Size", "Added to the size"}}
 	for _, b := range budget.All() {
 		var more []string
@@ -45,9 +45,10 @@ func protocols(s *source, p *page) {
 		names = append(names, serve.text(field(protocol, "Name")))
 		schemes = append(schemes, serve.texts(field(protocol, "Schemes"))...)
 	}
-	p.text("## Servers that a test recognizes\nA test [redirects your program's connections](../explanations/reach.md) to the test's servers. If it lacks a "+
-		"server, it tells you what to add. It recognizes these protocols: %s.", strings.Join(names, ", "))
-	p.text("In your program's settings, it knows these URL schemes: %s.", code(schemes...))
+	p.text("## Servers that a test recognizes\nIf your program [calls a server](../explanations/reach.md) that the test does not have, "+
+		"Hopcheck tells you which option to add. It recognizes these protocols: %s.", strings.Join(names, ", "))
+	p.text("To inject faults into a database of your own, Hopcheck must find its URL in the program's variables or arguments. It recognizes "+
+		"these schemes: %s.", code(schemes...))
 }
 
 func refusals(s *source, p *page) {
@@ -63,8 +64,8 @@ func refusals(s *source, p *page) {
 			features = append(features, hop.text(refusal.Elts[0]))
 		}
 	}
-	p.text("## What `live run` refuses\nThese features of a Go test work only in a simulation: Env.Call for writes, %s. "+
-		"Hop.Date is refused only if the results depend on it. The message says what to do instead.", strings.Join(features, ", "))
+	p.text("## What `live run` refuses\n`live run` refuses a Go test that relies on one of these features, and says what to do instead: "+
+		"Env.Call for writes, %s.", strings.Join(features, ", "))
 }
 
 func kafkaAPIs(s *source, p *page) {

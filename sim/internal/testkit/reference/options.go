@@ -32,9 +32,9 @@ type schema struct {
 func options(s *source, p *page) {
 	live := filepath.Join(s.bin, "live")
 	p.text("# Flags of `live exec`, and keys of `hopcheck.yaml`\n\nEach name below is a flag, as in `--replicas 2`, and a key of " +
-		"[the file](../guides/programs.md#the-file-of-options), as in `replicas: 2`. Only `config` and `only` do not work in the file.\n\n" +
-		"Other pages explain [the terms](glossary.md), [claims](../guides/verdicts.md#claims), and the names for `with` and `without`: " +
-		"[faults](schedules.md#lines-for-faults), [input](input.md) and [other runs](../explanations/campaign.md).")
+		"[`hopcheck.yaml`](../guides/programs.md#the-file-of-options), as in `replicas: 2`. The flags `--config` and `--only` have no key.\n\n" +
+		"The values of `with` and `without` are explained under [faults](schedules.md#lines-for-faults), [input](input.md) and [what a test " +
+		"tries](../explanations/campaign.md).")
 	for _, g := range group.FindAllStringSubmatch(s.run(live, "exec", "--help-all"), -1) {
 		title, flags := g[1], g[2]
 		if title == "Other flags" { // those for help

@@ -1,7 +1,6 @@
 // Package reference generates the pages in docs/reference from the tables, constants and help texts of the code.
 //
 // source.go reads the declarations that a package does not export from its Go files. Each page has a Go file with its name.
-// slow_sinks.go has the timeouts that the policy computes for a slow sink.
 package reference
 
 import (

@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/internal/decide/probe"
 )
 
 // waits names the constants of the page of timeouts. A second constant is for the real clock.
@@ -29,7 +31,8 @@ const execDir, policyDir, engineDir = "sim/internal/live/exec", "sim/internal/de
 const hopDir = "sim/internal/drive/hop"
 
 func timeouts(s *source, p *page) {
-	p.text("# Timeouts, and how long faults last\n\nThese times are on [the clock of the test](../explanations/clock.md).")
+	p.text("# Timeouts, and how long faults last\n\nThese times are on [the test's clock](../explanations/clock.md), which skips idle time. If " +
+		"the test must wait in real time, the last column applies.")
 	of := func(dir, name string) string { return s.in(dir).duration(s.in(dir).declared(name)) }
 	rows := [][]string{{"For how long", "Time", "On the real clock, if different"}}
 	for _, w := range waits {
@@ -42,26 +45,27 @@ func timeouts(s *source, p *page) {
 	hop, exec := s.in(hopDir), s.in(execDir)
 	twice := &ast.BinaryExpr{X: exec.declared("StartTimeout"), Op: token.ADD, Y: exec.declared("StartTimeout")}
 	p.table(append(rows, []string{
-		"a program without commits must write nothing new before it counts as finished",
+		"a program without commits must write nothing new before it counts as finished. `--rest` changes this",
 		hop.duration(field(hop.declared("simulatedRest"), "Long")), hop.duration(field(hop.declared("realRest"), "Long")),
 	}, []string{
 		"a program may make no progress after the last fault. " +
 			"[Some programs](../explanations/clock.md#how-long-a-test-waits) get more time",
 		of(engineDir, "LongWait"), exec.duration(twice),
 	}))
-	p.text("`--rest` or `Hop.Rest` changes the time for a program without commits.\n\n`live exec` waits at least twice " +
-		"the `--start-timeout` before it reports a stuck program.")
+	p.text("`live exec` waits at least twice the `--start-timeout` before it reports a stuck program.")
 	faultTimes(s, p)
-	slowSinks(p)
+	p.text("## A program that collects records\nSome programs collect records, and write them later. The test measures the time between "+
+		"these writes, up to %.0f min, and the size of a batch, up to %d records. Its input then lasts for three such intervals, and an "+
+		"outage for at least two. It also sends enough records to fill a batch in each partition.",
+		probe.LongestPeriod.Minutes(), probe.LargestBatch)
 }
 
 // faultTimes lists the times that the recipes of the fault table give to each fault.
 func faultTimes(s *source, p *page) {
 	plan := s.in("sim/internal/decide/faultplan")
-	p.text("## How long faults last\n[The fault table](../explanations/campaign.md) tries some [faults](schedules.md#lines-for-faults) with " +
-		"several lengths. If the program is still retrying after the longest `down`, the test also tries 65 minutes. " +
-		"`--outage` sets the greatest length for `down`, `downtime` and `outage`. A low value also shortens the other faults. " +
-		"[On the real clock](../explanations/clock.md#how-long-faults-last), most faults are shorter.")
+	p.text("## How long faults last\nA test tries some [faults](schedules.md#lines-for-faults) with several lengths. `down` stops a server, " +
+		"`downtime` stops your program, and `outage` cuts the network to Kafka. [The flag " +
+		"`--outage`](../explanations/clock.md#how-long-faults-last) sets the maximum for all three, and a low value also shortens the other faults.")
 	lengths := make(map[string][]ast.Expr) // by verb
 	for _, recipe := range nodes[*ast.CompositeLit](plan) {
 		if field(recipe, "lasts") == nil {
