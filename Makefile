@@ -5,7 +5,8 @@ GO ?= go
 FUZZTIME ?= 20s
 # Tests of live mode often wait, so more packages run at once than there are cores.
 JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
-# Compiling is faster with fewer garbage collections, and without tables for debuggers.
+# Compiling is faster with fewer garbage collections, and without tables for debuggers. Fewer libraries would hardly help, because
+# no single one takes most of the time.
 export GOGC ?= 400
 export GOFLAGS := -gcflags=all=-dwarf=false $(shell $(GO) env GOFLAGS)
 DIST ?= dist

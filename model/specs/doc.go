@@ -13,4 +13,13 @@
 //
 // The rest is shared. registry.go and report.go are what callers use. lift.go turns a counterexample into
 // sentences and into a schedule. reading.go and conform.go compare a history with a specification.
+//
+// # Steps and events
+//
+// Under faults, a correct program takes harmless extra steps, such as a repeated commit. Extend its model for them, and do not change the
+// program to fit the model. The more a model allows, the fewer bugs it finds. So TestMutatedHistories damages recorded runs on purpose,
+// and prints those that the models still accept.
+//
+// NAME_words.go turns steps into events, and NAME_history.go turns events into steps. The table cannot be used backwards, because one
+// request can be several steps, or only a retry. The two must agree, or the replay of a model's bug on the Go program fails.
 package specs

@@ -28,6 +28,7 @@ func Load(path string) (Schedule, error) {
 }
 
 // FileText returns what [Schedule.Save] writes: [Schedule.String] between the lines "version N" and "end".
+// The last line shows that the file is whole. A count of its lines would not do, because users edit it.
 func (s Schedule) FileText() string { return fmt.Sprintf("version %d\n%s%s\n", Version, s, endLine) }
 
 // Save writes the schedule to a file: see [WriteFile]. If [Parse] could not read it, Save returns an error and

@@ -42,7 +42,7 @@ func blames(t *testing.T, hop string, flags ...string) execLine {
 	return l
 }
 
-// TestPipelineTickets has a login, an ID that the first program makes up, and a cancellation.
+// TestPipelineTickets has a login, an ID that the first program makes up, and a cancellation. The shop gets the whole fault table.
 func TestPipelineTickets(t *testing.T) {
 	if os.Getenv("HOPCHECK_SHOP") == "" {
 		t.Skip("`.ci/more pipelines` runs this")
@@ -54,7 +54,7 @@ func TestPipelineTickets(t *testing.T) {
 	mustRun(t, ".venv/bin/pip", "install", "-q", "--disable-pip-version-check", "-r", "requirements.txt")
 	blames(t, "gate")
 	mustRun(t, "sed", "-i.wrong", "s/pass  # the mistake/raise/", "gate.py")
-	flow := blames(t, "").Table.Flow
+	flow := blames(t, "", "--kills=30").Table.Flow
 	for i, hop := range append(flow.Hops, flow.Whole) {
 		if want := []string{"at least once", "exactly once"}[i/2]; hop.Guarantee != want {
 			t.Errorf("%s guarantees %s, want %s", hop.Name, hop.Guarantee, want)
