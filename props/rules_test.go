@@ -384,6 +384,13 @@ var rules = []group{
 		"row t $ID; row t x; by b/0 send dlq; send invoices; send invoices => duplicate: b repeats it further",
 		"row t $ID; row t x; send mails; "+twoSends+" => duplicate: b repeats a record, and c does not absorb that",
 	)},
+	{of(props.Delivery{Topic: model.HTTPRequests, Request: "POST /", Rest: time.Minute, Claims: []string{"all or nothing"}, Pipeline: &props.Pipeline{
+		Hops:  []props.Hop{{Name: "a", Reads: []string{"POST /"}}, {Name: "b", Reads: []string{"topic invoices"}}},
+		Steps: []props.Step{{Hop: "a", Sink: "table t"}, {Hop: "a", Sink: "topic invoices"}, {Hop: "b", Sink: "topic mails"}},
+	}}), prefixed("ask; row t $ID; send invoices; send mails; ok | 2: ask",
+		" => holds", "; row t $ID; send invoices; send mails => holds", "; row t $ID => partial: none in topic invoices",
+		"; row t $ID; send invoices => partial: b gets the record, and loses it",
+	)},
 }
 
 func prefixed(start string, ends ...string) []string {

@@ -116,8 +116,15 @@ func losses(v *verdict) (all []Deed) {
 		return lastHops(v, excuse.Lost)
 	} else if all == nil && v.Lacks != nil && v.Run.Unfinished != nil {
 		return lastHops(v, stuck)
+	} else if all == nil && v.Partial { // a consumer owes its rows for what has reached its topic, even if the request has failed
+		return list.Filter(lastHops(v, excuse.Lost), func(d Deed) bool { return readsOnlyTopics(v.Run.Pipeline, d.Hop) })
 	}
 	return all
+}
+
+func readsOnlyTopics(p *baseline.Pipeline, hop string) bool {
+	reads := list.Find(p.Hops, func(h baseline.Hop) bool { return h.Name == hop }).Reads
+	return reads != nil && list.All(reads, func(sink string) bool { return strings.HasPrefix(sink, "topic ") })
 }
 
 // lastHops follows each missing row of a record back to the last hop that has got the record.
