@@ -62,9 +62,9 @@ func TestErrorPaths(t *testing.T) {
 		"Produce parcels-dlq (retry)": func(j *Job, p Parcel) bool {
 			return fails(j, 3, func() { j.MustPost("/labels", p) }) && fails(j, 3, func() { j.Send("parcels-dlq", p.Depot, "%s", p.ID) })
 		},
-		"POST api:80/labels (retry)": func(j *Job, p Parcel) bool { // it retries only the status 503
+		"POST api:80/labels (retry)": func(j *Job, p Parcel) bool { // it retries only the status 504
 			for range 5 {
-				if j.Request(http.MethodPost, "/labels", p.ID) != http.StatusServiceUnavailable {
+				if j.Request(http.MethodPost, "/labels", p.ID) != http.StatusGatewayTimeout {
 					return false
 				}
 				j.Err = nil

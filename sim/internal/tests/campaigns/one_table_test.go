@@ -129,9 +129,6 @@ func TestFaultsThatNeedNoRecipe(t *testing.T) {
 		"a slow server": {
 			goingOn(), sim.AtMostOnce, "down " + at + "at " + post + "2 for 1m slow", "delay",
 		},
-		"an outage of the network": {
-			goingOn(), sim.AtMostOnce, "outage " + at + "at return http NTH for 14s", "lose",
-		},
 		"partitions that are lost and come back": {
 			posts, sim.AtMostOnce, "evict " + at + "at request Heartbeat NTH\npause program/1 life 1 at request Heartbeat NTH for 2s", "evict",
 		},

@@ -43,7 +43,7 @@ func TestPipelineWithTwoStreams(t *testing.T) {
 			case c.atFault == "":
 			case f == nil:
 				t.Errorf("no failure%s", flow.Text(110))
-			case f.Story.Hop != c.atFault || !strings.Contains(f.Broken[0].Witness, "REF-") || flow.Hops[0].Guarantee != "at least once":
+			case f.Story.Hop != c.atFault || !strings.Contains(f.Broken[0].Witness, "refunds/") || flow.Hops[0].Guarantee != "at least once":
 				t.Errorf("want a lost refund in %s: %v\n%s%s", c.atFault, f.Broken[0], f.Story.Text(110), flow.Text(110))
 			}
 		})
