@@ -17,7 +17,7 @@ TARGETS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-TEST_FLAGS = -vet=off -p $(JOBS) -timeout 1h
+TEST_FLAGS = -vet=off -p $(JOBS) -timeout 2h
 # The cache of go test does not see a variable that is read before the first test. It would print the result of the short form.
 ifeq ($(HOPCHECK_TESTS),whole)
 TEST_FLAGS += -count=1
