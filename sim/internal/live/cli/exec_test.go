@@ -144,10 +144,14 @@ func consume(how string) error {
 			return err
 		}
 		resp, err := http.DefaultClient.Do(req)
-		if err == nil {
-			err = resp.Body.Close()
+		if err != nil {
+			return err
 		}
-		return err
+		defer resp.Body.Close()
+		if resp.StatusCode != http.StatusOK {
+			return fmt.Errorf("putting %s: %s", url, resp.Status)
+		}
+		return nil
 	}
 	for {
 		for _, r := range client.PollRecords(ctx, 10).Records() {
