@@ -178,7 +178,7 @@ func Together(in engine.Input) engine.Input {
 	return in
 }
 
-// Apart returns an input in which each event comes so much later after the one before it.
+// Apart returns an input in which the time between two events is longer by a duration.
 func Apart(in engine.Input, by time.Duration) engine.Input {
 	in.Related = slices.Clone(in.Related)
 	for i, r := range in.Related {
