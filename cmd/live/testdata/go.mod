@@ -8,7 +8,7 @@ require (
 	github.com/aws/aws-sdk-go-v2 v1.41.12
 	github.com/aws/aws-sdk-go-v2/credentials v1.19.22
 	github.com/aws/aws-sdk-go-v2/service/s3 v1.97.3
-	github.com/aws/smithy-go v1.27.1
+	github.com/aws/smithy-go v1.27.10
 	github.com/google/uuid v1.6.0
 	github.com/hopcheck/hopcheck v0.0.0-00010101000000-000000000000
 	github.com/jackc/pgx/v5 v5.9.2
