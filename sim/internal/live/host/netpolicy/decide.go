@@ -122,6 +122,8 @@ func (q question) action(ours bool) Action {
 		return Refuse // unless it speaks after all
 	case Encrypted:
 		switch {
+		case q.server.Protocol == HTTP && !q.allowed(): // it may be S3 or a schema registry, also at a free port of this machine
+			return Look
 		case (q.server.Protocol != "" || q.among(q.Allow)) && passes():
 			return Pass
 		case q.server.Protocol != http2:
@@ -164,6 +166,10 @@ func (q question) distrusted() Action {
 			lines = append(lines, "  if it is a web service, do that too, and add "+flag)
 		}
 		q.end(append(lines, "  to let it reach the real server, add --allow "+q.server.Address.String())...)
+		return Refuse
+	}
+	if q.server.Protocol == HTTP && q.onlyMisses() {
+		q.unserved(true)
 		return Refuse
 	}
 	q.refused()
