@@ -120,14 +120,18 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 			run.Mark(model.Fault, f)
 			c.verdict, c.Lag = boundary.Verdict{Do: boundary.Lose}, a.For
 		case schedule.Down:
-			run.Mark(model.Fault, f)
-			c.takeDown(run, f)
+			if a.Code != schedule.Poison || !c.isResend() {
+				run.Mark(model.Fault, f)
+				c.takeDown(run, f)
+			}
 		case schedule.Broker:
 			run.Mark(model.Fault, f)
 			c.failBroker(run, f)
 		case schedule.Reject:
-			run.Mark(model.Fault, f)
-			c.reject(a.Code)
+			if !c.isResend() {
+				run.Mark(model.Fault, f)
+				c.reject(a.Code)
+			}
 		case schedule.Revoke:
 			if c.Event.Generation > 0 { // a member that joins or leaves has nothing to give up
 				run.Mark(model.Fault, f)

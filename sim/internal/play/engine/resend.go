@@ -14,6 +14,9 @@ var strangers = []string{
 	kerr.OutOfOrderSequenceNumber.Message, kerr.UnknownProducerID.Message, kerr.InvalidProducerEpoch.Message,
 }
 
+// forContent are the errors for what a batch contains. A broker that has accepted a batch accepts the same bytes again.
+var forContent = []string{kerr.InvalidRecord.Message, kerr.MessageTooLarge.Message}
+
 // sequenced is a batch of an idempotent producer, as a broker recognizes it.
 type sequenced struct {
 	topic     string
@@ -52,15 +55,14 @@ func (c *Crossing) noteBatches() {
 	}
 }
 
-// impossible reports whether no broker would answer the request with this error. A client that got it would number
-// its batch anew, and so repeat records that Kafka does not repeat.
+// impossible reports whether no broker would answer the request with this error. A client that got it would repeat records
+// that Kafka does not repeat, or take a stored record for refused.
 func (c *Crossing) impossible(code string) bool {
-	if c.notForClient(code) {
-		return true
-	}
-	if !slices.Contains(strangers, code) {
-		return false
-	}
+	return c.notForClient(code) || (slices.Contains(strangers, code) || slices.Contains(forContent, code)) && c.isResend()
+}
+
+// isResend reports whether a batch of the request has gone to a broker before.
+func (c *Crossing) isResend() bool {
 	for b := range c.sequenced() {
 		if c.life.batches[b] {
 			return true

@@ -38,6 +38,33 @@ func TestStoredBatchIsRecognized(t *testing.T) {
 	}
 }
 
+// A broker that has stored a batch does not refuse the same bytes when they come again.
+func TestStoredBatchIsNotRefused(t *testing.T) {
+	w, err := simtest.HopWorld(t, sim.Hop{Run: EachParcel(labelling)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, line := range []string{
+		"error program/0 life 1 request Produce 2 INVALID_RECORD",
+		"error program/0 life 1 request Produce 2 MESSAGE_TOO_LARGE",
+		"reject program/0 life 1 at request Produce 2 first",
+		"down program/0 life 1 at request Produce 2 for 5s poison",
+	} {
+		for lost, strikes := range map[string]bool{"request": true, "reply": false} {
+			refusal := schedule.MustFault(line)
+			res, err := simulate.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{
+				schedule.MustFault("lose program/0 life 1 " + lost + " Produce 1"), refusal,
+			}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if struck := slices.ContainsFunc(res.History.Events(), func(e model.Event) bool { return e.Note == refusal.String() }); struck != strikes {
+				t.Errorf("%s after a lost %s: struck %v", line, lost, struck)
+			}
+		}
+	}
+}
+
 func recordsAtEnd(h *model.History, topic string) (n int) {
 	for _, log := range model.Audit(h).Topic(topic) {
 		n += len(log.Records)
