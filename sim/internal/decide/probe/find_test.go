@@ -71,6 +71,19 @@ func TestWhatARunShows(t *testing.T) {
 	}
 }
 
+// The statistics in a checkpoint have the IDs of old records. Spark writes one after each ten commits.
+func TestCheckpointOfDeltaIsNoFlush(t *testing.T) {
+	const log, ids = " put key=lake/orders/_delta_log/00000000000000000010", ` [""/-1 {id=a}]`
+	for file, want := range map[string]time.Duration{
+		log + ".checkpoint.parquet": 2 * time.Minute, log + ".crc": 2 * time.Minute, " put key=lake/orders/merged.parquet": 40 * time.Minute,
+	} {
+		run := runWith(t, "121s put key=lake/orders/part-1.parquet"+ids, "122s"+log+".json"+ids, "2401s"+file+ids)
+		if found, _ := findIn(t, run, run); found.Period != want {
+			t.Errorf("after%s, the program %v", file, found)
+		}
+	}
+}
+
 // The first probe passes in long jumps, and the last one has exact timers.
 func TestSinkThatCountsItsSleepsDoesNotFollowTheClock(t *testing.T) {
 	for inLongJumps, follows := range map[string]bool{"122s": true, "240s": false, "2400s": false} {

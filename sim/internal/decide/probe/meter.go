@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/decide/policy"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/servers/lakeaudit"
 )
 
 // meter measures how long the records of a run without faults wait for their writes and their commits.
@@ -97,6 +98,7 @@ func (m *meter) apply(e *model.Event) {
 		m.seeCommit(e)
 	case e.Kind == model.Return && e.Op == "create-upload":
 		m.uploads++
+	case e.Kind == model.Return && lakeaudit.SummarizesLog(e):
 	case e.Kind == model.Request && e.Op == "Produce", e.Kind == model.Return && e.Meaning().Does != model.Reads:
 		m.seeWrite(e)
 	}
