@@ -67,8 +67,10 @@ func (a *startupAdvisor) describeRun(output []string, fallbackAdvice string) str
 		unreached = append(unreached, server)
 		facts = append(facts, fmt.Sprintf("did not reach %s", server))
 	}
-	for _, port := range a.diagnostics.sortedPorts() {
-		facts = append(facts, fmt.Sprint("listened at port ", port))
+	if ports := a.diagnostics.sortedPorts(); len(ports) == 1 {
+		facts = append(facts, fmt.Sprint("listened at port ", ports[0]))
+	} else if len(ports) > 1 {
+		facts = append(facts, fmt.Sprintf("listened at %d ports, from %d to %d", len(ports), ports[0], ports[len(ports)-1]))
 	}
 	text := a.diagnostics.requestSummary.Text(shown, facts...)
 	if advice := cmp.Or(a.bestAdvice(output, unreached), fallbackAdvice); advice != "" {
