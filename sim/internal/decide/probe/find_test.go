@@ -2,6 +2,7 @@ package probe
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -81,6 +82,35 @@ func TestCheckpointOfDeltaIsNoFlush(t *testing.T) {
 		if found, _ := findIn(t, run, run); found.Period != want {
 			t.Errorf("after%s, the program %v", file, found)
 		}
+	}
+}
+
+// Only the audit at the end of a run marks the commits to a table, so a probe that is still running sees them as other writes.
+func TestTwoCommitsToATableEndTheProbe(t *testing.T) {
+	const data, log = " put key=lake/orders/part-%d.parquet", " put key=lake/orders/_delta_log/0000000000000000000%d.json"
+	flush := func(at string, n int) []string {
+		const ids = ` [""/-1 {id=a}]`
+		return []string{at + fmt.Sprintf(data, n) + ids, at + fmt.Sprintf(log, n) + ids}
+	}
+	earlier := runWith(t, flush("121s", 1)...)
+	earlier.Events()[len(earlier.Events())-1].Lake = &model.LakeCall{Commit: true}
+	p := (&finder{limit: LongestPeriod}).trickleProbe(measure(earlier, "orders"), 2*time.Minute)
+	p.topic = "orders"
+	p.Reset()
+	events := runWith(t, flush("121s", 1)...).Events()
+	for i := range events {
+		p.Apply(&events[i])
+	}
+	if p.IsOver(3 * time.Minute) {
+		t.Error("it ends after one flush")
+	}
+	for _, e := range slices.Clone(events[1:]) { // the same for another record
+		e.At, e.Parts = e.At+2*time.Minute, slices.Clone(e.Parts)
+		e.Parts[0].Records = []model.Record{{ID: "b", Offset: 1}}
+		p.Apply(&e)
+	}
+	if !p.IsOver(5 * time.Minute) {
+		t.Error("it goes on after two flushes")
 	}
 }
 

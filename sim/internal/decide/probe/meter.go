@@ -256,6 +256,17 @@ func (m *meter) longestWait(steps ...policy.Step) (longest time.Duration, step p
 	return longest, step
 }
 
+// hasRepeated reports whether an operation of another run has come twice. Its target decides, if it has one: a commit to a table gets
+// its step only at the audit, so it has another step while the run goes on.
+func (m *meter) hasRepeated(other operation) bool {
+	for op, s := range m.streaks {
+		if s.repeated && (op == other || op.target != "" && op.target == other.target) {
+			return true
+		}
+	}
+	return false
+}
+
 // hasWritten reports whether the program has written anything since its input came.
 func (m *meter) hasWritten() bool { return m.written > 0 || m.streaks[withoutIDs] != nil }
 

@@ -136,7 +136,7 @@ func (f *finder) trickleProbe(earlier *meter, waited time.Duration) *Probe {
 	p.shownEnough = func(seen *meter, _ time.Duration) bool {
 		for op, s := range earlier.streaks {
 			isSlow := s.longestWait >= quickest && op != withoutIDs
-			if isSlow && (seen.streaks[op] == nil || !seen.streaks[op].repeated) {
+			if isSlow && !seen.hasRepeated(op) {
 				return false
 			}
 		}
