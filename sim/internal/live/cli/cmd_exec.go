@@ -297,7 +297,11 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o runner.Options, a
 // discover plays the first runs, and reports whether they have ended the test. A refused connection ends ctx, but not outer.
 func (p *program) discover(outer, ctx context.Context, t *exec.Program, tell func(string), again []string) (ended bool, _ error) {
 	tell(firstRuns)
-	err := t.Discover(ctx)
+	done := 0
+	err := t.Discover(ctx, func() {
+		done++
+		tell(fmt.Sprintf("%s (%d done)", firstRuns, done))
+	})
 	p.console.clear()
 	diagnosis := t.Diagnosis()
 	whereOutputIs := p.console.saveOutput(diagnosis.Output())

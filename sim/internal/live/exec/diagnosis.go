@@ -151,7 +151,7 @@ func (d StartupDiagnosis) discoverAgain(ctx context.Context) error {
 	d.env.setLogAndStopCallbacks(d.env.console.log, d.env.console.log, stop)
 	d.env.startOptions.Guard.Forget()
 	d.env.config.hasPlaceholders = true
-	result, err := discoverProgram(ctx, d.env, d.discovery.discovered)
+	result, err := discoverProgram(ctx, d.env, d.discovery.discovered, func() {})
 	*d.discovery = result
 	if err == nil {
 		d.discovery.lastRun.Forget()

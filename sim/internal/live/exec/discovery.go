@@ -46,13 +46,14 @@ type discoveryResult struct {
 
 // programBehaviorDiscoverer plays the program without faults, one run at a time, to find out what it reads and writes.
 type programBehaviorDiscoverer struct {
-	env *testEnv
+	env          *testEnv
+	afterEachRun func()
 	discoveryResult
 }
 
 // discoverProgram adds to what is known of the program. It begins again whenever a failure shows how the program may start after all.
-func discoverProgram(ctx context.Context, env *testEnv, known discoveredProgram) (discoveryResult, error) {
-	d := &programBehaviorDiscoverer{env: env, discoveryResult: discoveryResult{discovered: known}}
+func discoverProgram(ctx context.Context, env *testEnv, known discoveredProgram, afterEachRun func()) (discoveryResult, error) {
+	d := &programBehaviorDiscoverer{env: env, afterEachRun: afterEachRun, discoveryResult: discoveryResult{discovered: known}}
 	var err error
 	for retry := true; retry; {
 		hadSuffered := d.discovered.SuffersFromLongJumps
@@ -92,7 +93,9 @@ func (d *programBehaviorDiscoverer) discoverInputAndSinks(ctx context.Context) e
 		default:
 			h, err = d.playBaselineAtInputPace(ctx, w, pace)
 		}
-		d.histories = append(d.histories, h)
+		if d.histories = append(d.histories, h); h != nil {
+			d.afterEachRun()
+		}
 		return h, err
 	})
 	d.discovered.hop = found

@@ -64,9 +64,9 @@ func (t *Program) RunMigration(ctx context.Context) error {
 }
 
 // Discover finds out what the program reads and writes, in runs without faults. [Program.Diagnosis] explains its error.
-func (t *Program) Discover(ctx context.Context) (err error) {
+func (t *Program) Discover(ctx context.Context, afterEachRun func()) (err error) {
 	t.beforeDiscovery = t.discovery.discovered
-	t.discovery, err = discoverProgram(ctx, t.env, t.discovery.discovered)
+	t.discovery, err = discoverProgram(ctx, t.env, t.discovery.discovered, afterEachRun)
 	return err
 }
 
