@@ -57,4 +57,24 @@
       <exclusions><exclusion><groupId>commons-codec</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
   </dependencies>
+  <profiles>
+    <!-- `mvn -Pdelta` adds Delta. Spark has newer versions of the libraries that are left out here. -->
+    <profile>
+      <id>delta</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.delta</groupId>
+          <artifactId>delta-spark_4.3_2.13</artifactId>
+          <version>4.5.0</version>
+          <exclusions>
+            <exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion>
+            <exclusion><groupId>org.apache.hadoop</groupId><artifactId>*</artifactId></exclusion>
+            <exclusion><groupId>org.apache.parquet</groupId><artifactId>*</artifactId></exclusion>
+            <exclusion><groupId>org.roaringbitmap</groupId><artifactId>*</artifactId></exclusion>
+            <exclusion><groupId>org.slf4j</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
