@@ -260,6 +260,7 @@ func (r *playerReader) answered(e *model.Event, p *model.Part) {
 			return
 		}
 		r.stored[model.Position{Partition: p.Partition, Offset: p.Records[j].Offset}] = i
+		delete(r.refused, p.Records[j].ID)
 		o := r.add(e, i, player.hear, nil, "answer")
 		if r.again[e.Of] {
 			o.holds = func(*playerState) bool { return true } // it was answered before
@@ -284,10 +285,10 @@ func (r *playerReader) stands(p *model.Part, rec *model.Record) bool {
 func (r *playerReader) acked(e *model.Event) {
 	rec := record(e)
 	if e.Outcome != model.Done {
-		if i := r.drop(rec); i >= 0 {
-			r.add(e, i, player.fail, nil, "time out")
-		} else if r.refused[rec.ID] {
+		if r.refused[rec.ID] { // first, because a later attempt with this ID may never have been written
 			r.failf("its producer begins a new epoch, since the brokers have refused a record")
+		} else if i := r.drop(rec); i >= 0 {
+			r.add(e, i, player.fail, nil, "time out")
 		} else {
 			r.never(e, "no attempt is left that could fail")
 		}
