@@ -59,9 +59,7 @@ func (s *Search) Learn(p *Parent) {
 	s.targets.learn(p)
 	s.repeats.learn(p)
 	s.learnChains(p)
-	if s.Reader.HasSeveralTopics() {
-		s.reseeded.learn(p)
-	}
+	s.reseeded.learn(p.Schedule, s.Reader.HasSeveralTopics())
 	if way := wayOf(p); !s.ways[way] && len(p.Later) > 0 && steps(p.Schedule.Faults) < mostSteps {
 		s.ways[way] = true
 		if len(s.parents) < mostParents {
@@ -73,7 +71,7 @@ func (s *Search) Learn(p *Parent) {
 	p.Marks = nil
 }
 
-// Next returns a schedule that has not run, or false if it finds none. Every other one is aimed. Chains and blind ones share the rest.
+// Next returns a schedule that has not run, or false if it finds none. Every other one is aimed. The other kinds share the rest.
 func (s *Search) Next(c schedule.Chooser) (schedule.Schedule, bool) {
 	s.turn++
 	if s.turn%2 == 1 {
