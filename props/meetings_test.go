@@ -234,7 +234,7 @@ var meetings = []group{
 		"send a s=$STEP | b1.1: => holds", changes + "; PUT logs/$ID s=$STEP | 2.1: " + changes + " => asks",
 	}},
 	{of(props.Delivery{Entities: true}).with(props.Sink{Name: "t", Varying: []string{"s"}}), []string{changes + " | 2.1: => holds"}},
-	{of(props.Delivery{Entities: true, Reads: []string{"retry"}}), []string{changes + " | 2.0: send dlq step=$STEP | 2.1: send retry => holds"}},
+	{of(props.Delivery{Entities: true, Reads: []string{"retry"}}), []string{changes + " | 2.0: send dlq step=$STEP | 2.1: send retry => asks"}},
 	{of(props.Delivery{Joins: []string{"payments"}}), []string{
 		"send a; send payments cents=5 | 2: send a; send payments cents=5; send dlq step=created => duplicate",
 		"send payments cents=5; send a cents=5 | 2: send payments cents=5; send a cents=5; send dlq cents=5 => duplicate",

@@ -338,6 +338,10 @@ var rules = []group{
 		// Each event has an object of its own, so no later event stands for a lost one.
 		"put all/$ID-$STEP s=$STEP | 2.0: | 2.2: put all/$ID-$STEP s=$STEP; send dlq step=$STEP => duplicate lost: all/102-shipped and dlq",
 		"put all/$ID-$STEP s=$STEP | 2.2: send dlq step=$STEP => holds",
+		// The dead letter of one event says nothing about another one.
+		"row t $ID s=$STEP | 2.2: send dlq step=$STEP => holds",
+		"row t $ID s=$STEP | 2.0: | 2.2: send dlq step=$STEP => asks: s never became created",
+		"row t $ID s=$STEP | *2.2: delete t $ID | 2.0: | 2.1: | 2.2: delete t $ID; send dlq step=$STEP; row t $ID s=paid => duplicate: orders/0@5 has",
 	}},
 	{of(props.Delivery{Entities: true, Reads: []string{"retry"}}), []string{
 		"row t $ID s=$STEP | 2.1: send retry => asks",

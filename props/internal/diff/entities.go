@@ -102,6 +102,24 @@ func (o Outcome) eventsIn(k *sink) (e events) {
 	return e
 }
 
+// LeftOut returns the first required change of an entity that a sink lacks although surely no dead letter carries its event, or nil.
+func (o Outcome) LeftOut(k *sink) *Diff {
+	dead := baseline.Carried(o.Record, o.Dead)
+	if !k.Changes || k.LastOnly() || slices.Contains(dead, nil) {
+		return nil
+	}
+	for _, c := range Changes(k, o.Record) {
+		for _, want := range c.Want {
+			cause := c.Cause(o.Record, want)
+			if cause != nil && !c.Deletes(want) && !slices.Contains(baseline.Values(c.Got), want.Value) && !slices.Contains(dead, cause) {
+				c.Missing = &want
+				return &Diff{Kind: Unchanged, Record: o.Record, Sink: k, Change: c}
+			}
+		}
+	}
+	return nil
+}
+
 // sameCause reports whether a result is one of the very record that a dead letter carries, and not of another one with its ID.
 func (o Outcome) sameCause(result, letter *row) bool {
 	k, carried := o.Run.Of(result), baseline.Carried(o.Record, []*row{letter})[0]

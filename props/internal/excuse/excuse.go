@@ -133,6 +133,7 @@ func (v *Verdict) judge(all []*diff.Diff) {
 	}
 	slices.SortStableFunc(rest, func(a, b *diff.Diff) int { return cmp.Compare(a.Kind, b.Kind) })
 	v.decide(rest...)
+	v.askAboutOtherEvents()
 	if v.Withheld != nil { // that loss is certain, whatever else is in doubt
 		v.Questions = list.Filter(v.Questions, func(q *Question) bool { return q.About[0] != Lost })
 	}

@@ -136,6 +136,17 @@ func deadLetter(v *Verdict, d *diff.Diff) bool {
 	return true
 }
 
+// askAboutOtherEvents is for an entity with a dead letter. That does not remove the doubt about another event, which may have been overtaken.
+func (v *Verdict) askAboutOtherEvents() {
+	if len(v.Dead) == 0 || v.Lost || !v.Run.Due(v.Record) || !v.MayBeOvertaken() {
+		return
+	}
+	for _, k := range v.Run.Results {
+		d := v.LeftOut(k)
+		v.ask(d != nil && !k.Ruled(), Overtaken, k, d)
+	}
+}
+
 // asStated: the user says that the program skips such records, or that their fallback holds results. And a failed request need not end.
 func asStated(v *Verdict, _ *diff.Diff) bool {
 	fallback := v.Fallback(diff.SinksOf(v.Short))

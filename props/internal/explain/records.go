@@ -329,6 +329,9 @@ func repeat(v *verdict, d *diff.Diff) Finding {
 	if len(places) == 1 && len(d.Rows) > 1 { // as for two calls in the same millisecond
 		places[0] += ", each time"
 	}
+	if event := baseline.Carried(v.Record, d.Extra); d.Kind == diff.Both && len(v.Events) > 1 && event[0] != nil {
+		s.Position, s.seq = event[0].Position, event[0].Seq
+	}
 	f := finding(append(list.Map(d.Rows, func(r *row) int64 { return r.Seq }), s.seq), "%s has %s: %s", s.name(), has(v.Run, d), List(places))
 	f.About = aboutDiff(v.Run, s.Position, d)
 	return f

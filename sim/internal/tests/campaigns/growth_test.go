@@ -78,8 +78,8 @@ func TestChainsHaveEachSequenceOfFailures(t *testing.T) {
 	}
 }
 
-// randomSchedulesOf returns the 40 that follow the table, in their order.
-func randomSchedulesOf(t *testing.T, h sim.Hop, seed uint64, maxFaults int) []schedule.Schedule {
+// schedulesOf returns those of the table, and the 40 that follow them, in their order.
+func schedulesOf(t *testing.T, h sim.Hop, seed uint64, maxFaults int) (ofTable, later []schedule.Schedule) {
 	t.Helper()
 	w, err := simtest.HopWorld(t, h)
 	if err != nil {
@@ -104,12 +104,12 @@ func randomSchedulesOf(t *testing.T, h sim.Hop, seed uint64, maxFaults int) []sc
 	if counted != table+random {
 		t.Fatalf("%d schedules, want %d and %d", counted, table, random)
 	}
-	return all[len(all)-random:]
+	return all[:len(all)-random], all[len(all)-random:]
 }
 
 func TestGrownSchedulesKeepToTheirBounds(t *testing.T) {
 	h := smallHop(EachParcel(func(j *Job, p Parcel) { j.MustPost("/labels", p) }), "crash", "stop")
-	all := randomSchedulesOf(t, h, 1, 3)
+	_, all := schedulesOf(t, h, 1, 3)
 	seen, most := map[string]bool{}, 0
 	for _, s := range all {
 		text := fmt.Sprint(s.Seed, s.Input, s.Faults)
@@ -124,10 +124,27 @@ func TestGrownSchedulesKeepToTheirBounds(t *testing.T) {
 	if most != 3 {
 		t.Errorf("up to %d faults, want 3", most)
 	}
-	if diff := cmp.Diff(fmt.Sprint(all), fmt.Sprint(randomSchedulesOf(t, h, 1, 3))); diff != "" {
+	_, again := schedulesOf(t, h, 1, 3)
+	if diff := cmp.Diff(fmt.Sprint(all), fmt.Sprint(again)); diff != "" {
 		t.Errorf("the same seed gives other schedules: %s", diff)
 	}
-	if fmt.Sprint(all) == fmt.Sprint(randomSchedulesOf(t, h, 2, 3)) {
+	if _, other := schedulesOf(t, h, 2, 3); fmt.Sprint(all) == fmt.Sprint(other) {
 		t.Error("another seed gives the same schedules")
+	}
+}
+
+func TestKillsOfTheTableComeAgainWithOtherSeeds(t *testing.T) {
+	h := smallHop(EachParcel(func(j *Job, p Parcel) { j.MustPost("/labels", p) }), "crash")
+	table, random := schedulesOf(t, h, 1, 0)
+	repeated := 0
+	for _, s := range random {
+		if slices.ContainsFunc(table, func(first schedule.Schedule) bool {
+			return first.Seed != s.Seed && len(s.Faults) == 1 && slices.Equal(first.Faults, s.Faults)
+		}) {
+			repeated++
+		}
+	}
+	if want := len(random) / 5; repeated < want {
+		t.Errorf("%d of %d random schedules repeat a kill of the table, want %d", repeated, len(random), want)
 	}
 }
