@@ -331,6 +331,8 @@ var rules = []group{
 		// A program that writes only the last event of a batch has lost nothing if an old write comes again.
 		"row t $ID s=$STEP | b1.1: | 2.1: | 2.2: row t $ID s=$STEP; row t $ID s=created => asks: s is created, then shipped, then created",
 		"row t $ID s=$STEP | 2.1: | 2.2: row t $ID s=$STEP; row t $ID s=created => lost: s never became paid",
+		"row t $ID s=$STEP | b1.1: | 2.0: send dlq step=$STEP | 2.2: => lost: no dead letter of its own",
+		"row t $ID s=$STEP | b1.1: | 2.1: | 2.2: send dlq step=$STEP => holds",
 		"row t $ID s=$STEP | b1.1: | 2.2: row t $ID s=created => lost: s never became shipped",
 		"row t $ID s=$STEP | b1.1: | 2.0: | 2.1: | 2.2: row t $ID s=$STEP; row t $ID s=paid => reordered",
 	}},
@@ -340,6 +342,7 @@ var rules = []group{
 		"put all/$ID-$STEP s=$STEP | 2.2: send dlq step=$STEP => holds",
 		// The dead letter of one event says nothing about another one.
 		"row t $ID s=$STEP | 2.2: send dlq step=$STEP => holds",
+		"row t $ID s=$STEP | 2.0: send dlq step=$STEP | 2.2: => lost: no dead letter of its own",
 		"row t $ID s=$STEP | 2.0: | 2.2: send dlq step=$STEP => asks: s never became created",
 		"row t $ID s=$STEP | *2.2: delete t $ID | 2.0: | 2.1: | 2.2: delete t $ID; send dlq step=$STEP; row t $ID s=paid => duplicate: orders/0@5 has",
 	}},

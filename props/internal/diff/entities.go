@@ -85,12 +85,15 @@ func (o Outcome) eventsIn(k *sink) (e events) {
 	mayFold, unusual := k.LastOnly() || o.MayBeOvertaken(), 0
 	for _, c := range Changes(k, o.Record) {
 		got := baseline.Values(c.Got)
-		for _, want := range c.Want {
-			has, needless := slices.Contains(got, want.Value), c.Deletes(want) && k.Held(o.Record) == nil || mayFold && c.InPlace && got != nil
+		for i, want := range c.Want {
+			cause := c.Cause(o.Record, want)
+			isSurelyLast := i == len(c.Want)-1 && cause != nil // no other event can stand for it
+			mayBeFolded := mayFold && c.InPlace && got != nil && !isSurelyLast
+			has, needless := slices.Contains(got, want.Value), c.Deletes(want) && k.Held(o.Record) == nil || mayBeFolded
 			if all = append(all, want.Event); has || needless {
 				seen = append(seen, want.Event)
 			}
-			if cause := c.Cause(o.Record, want); cause != nil && has {
+			if cause != nil && has {
 				e.applied = append(e.applied, cause)
 			} else if cause != nil && !needless && !c.Other && !slices.Contains(e.absent, cause) {
 				e.absent = append(e.absent, cause)

@@ -136,7 +136,7 @@ func deadLetter(v *Verdict, d *diff.Diff) bool {
 	return true
 }
 
-// askAboutOtherEvents is for an entity with a dead letter. That does not remove the doubt about another event, which may have been overtaken.
+// askAboutOtherEvents is for an entity with a dead letter. That leaves the doubt about another event, which may have been overtaken.
 func (v *Verdict) askAboutOtherEvents() {
 	if len(v.Dead) == 0 || v.Lost || !v.Run.Due(v.Record) || !v.MayBeOvertaken() {
 		return
