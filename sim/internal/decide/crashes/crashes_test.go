@@ -25,6 +25,9 @@ var steps = map[string]string{
 	"undone":   `call sql-insert 1 [""/-1 {id=a}]`,
 	"job":      `call sql-insert 1 key=job [""/-1 {id=a}]`,
 	"delete":   "call sql-delete 1",
+	"queue":    `call sql-insert 1 key=outbox [""/-1 {id=a}]`,
+	"dequeue":  "call sql-delete 1 key=outbox",
+	"publish":  `call sql-insert 1 key=events [""/-1 {id=a}]`,
 	"sum":      "call sql-update 1 key=sum",
 	"mark":     "call sql-update 1 key=mark",
 	"end-read": "call sql-session 1 key=commit",
@@ -47,6 +50,7 @@ func event(text string) model.Event {
 
 func history(script string) *model.History {
 	h, audit := new(model.History), []model.Event{{Kind: model.Observe, Op: model.Table, Key: model.SQL}}
+	var outbox []string // the places of its rows
 	for step := range strings.FieldsSeq(script) {
 		e := event("p/0 life 1 " + steps[step])
 		e.Sink, e.LSN = "table t", fmt.Sprint(h.Len())
@@ -62,6 +66,13 @@ func history(script string) *model.History {
 			row.Sink, row.Rows = "table sums", make([]model.SinkRow, 1)
 		case "delete":
 			row.Does = model.Removes
+		case "queue":
+			row.Sink, row.Place, row.Rows = "table outbox", e.LSN, []model.SinkRow{{ID: "a"}}
+			outbox = append(outbox, row.Place)
+		case "dequeue":
+			row.Sink, row.Place, row.Does, outbox = "table outbox", outbox[0], model.Removes, outbox[1:]
+		case "publish":
+			row.Place, row.Rows = e.LSN, []model.SinkRow{{ID: "a"}}
 		case "end-txn":
 			row = event("- observe log [out/0 @0 end=1 {@0 id=a}]")
 		default:
@@ -103,6 +114,21 @@ func TestLives(t *testing.T) {
 		}
 		if text := strings.Join(got, "; "); text != want {
 			t.Errorf("%s:\n got %s\nwant %s", script, text, want)
+		}
+	}
+}
+
+// TestRelayLags has two requests with one ID, each with a row in an outbox. The relay removes the row of the first when the second has come.
+func TestRelayLags(t *testing.T) {
+	for script, want := range map[string]bool{
+		"ask queue ok publish ask queue ok dequeue publish dequeue": false,
+		"ask queue ok dequeue publish ask queue ok dequeue publish": true,
+	} {
+		r := crashes.Reader{Procs: []string{"p/0"}}
+		r.Read(history("ask queue ok publish dequeue"), nil)
+		isOutOfOutbox := func(s crashes.Span) bool { return s.State.Early && slices.Contains(s.State.Facts(), "removed from table outbox") }
+		if got := slices.ContainsFunc(r.Read(history(script), nil).Spans, isOutOfOutbox); got != want {
+			t.Errorf("%s: removed before it is published: %v", script, got)
 		}
 	}
 }

@@ -25,6 +25,7 @@ type record struct {
 	needs, surely int64
 	life          []stage
 	next          *record // in its partition
+	older         *record // the one before it with its ID
 }
 
 // sink is what a record has in one.
@@ -46,6 +47,16 @@ func (r *record) in(name string) *sink {
 		r.sinks = slices.Insert(r.sinks, i, &sink{name: name})
 	}
 	return r.sinks[i]
+}
+
+// olderRowsIn returns a sink in which an earlier record with its ID still has a row, or nil.
+func (r *record) olderRowsIn(name string) *sink {
+	for other := r.older; other != nil; other = other.older {
+		if k := other.in(name); k.rows > 0 {
+			return k
+		}
+	}
+	return nil
 }
 
 // process is one incarnation.
@@ -127,6 +138,9 @@ func (rs *records) touch(p *process, r *record) {
 func (rs *records) add(p *process, id string) *record {
 	r, name := &record{program: p.program, id: id, holder: p}, [2]string{p.program, id}
 	if rs.all = append(rs.all, r); id != "" {
+		if earlier := rs.byID[name]; len(earlier) > 0 {
+			r.older = earlier[len(earlier)-1]
+		}
 		rs.byID[name] = append(slices.DeleteFunc(rs.byID[name], func(old *record) bool { return old.committed != "" }), r)
 	}
 	return r
@@ -291,6 +305,12 @@ func (rs *records) owners(p *process, e *model.Event, c props.Change) (all []*re
 
 func (rs *records) write(p *process, r *record, c props.Change, seq int64) {
 	rs.touch(p, r)
+	if c.Rows < 0 {
+		if older := r.olderRowsIn(c.Sink); older != nil { // a relay that lags removes the oldest row
+			older.rows--
+			return
+		}
+	}
 	k := r.in(c.Sink)
 	had := k.rows > 0
 	if k.rows = max(k.rows+c.Rows, 0); c.Rows < 0 || k.last == seq {
