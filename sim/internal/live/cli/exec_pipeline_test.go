@@ -55,8 +55,8 @@ func TestPipelineTickets(t *testing.T) {
 	blames(t, "gate")
 	mustRun(t, "sed", "-i.wrong", "s/pass  # the mistake/raise/", "gate.py")
 	flow := blames(t, "", "--kills=30").Table.Flow
-	for i, hop := range append(flow.Hops, flow.Whole) {
-		if want := []string{"at least once", "exactly once"}[i/2]; hop.Guarantee != want {
+	for i, hop := range append(flow.Hops, flow.Whole) { // a part of the table shows only what does not hold
+		if want := []string{"not exactly once", "not fully tested"}[i/2]; hop.Guarantee != want {
 			t.Errorf("%s guarantees %s, want %s", hop.Name, hop.Guarantee, want)
 		}
 	}
