@@ -31,7 +31,8 @@ func campaignFlags(fl *pflag.FlagSet, o *runner.Options) {
 	fl.DurationVar(&o.For, "for", 0, "keep starting runs for this long: first the fault table, then random faults")
 	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(scenario.Risks(), ", ")+
 		". gaps is input with offset gaps. reject refuses one partition of a write, and rejection the whole write. "+
-		"hang blocks one connection, and hangs a whole server. untested:ROW accepts the untested cells in a row of the table, topic:NAME a topic without input, "+
+		`"hang" blocks one connection, and "hangs" blocks a whole server. `+
+		"untested:ROW accepts the untested cells in a row of the table, topic:NAME a topic without input, "+
 		"and empty:NAME a table or a bucket in which the program finds nothing")
 	fl.DurationVar(&o.Outage, "outage", defaultOutage, "how long a server or the program is down (default: 3m for a server, "+
 		"65m if the program keeps retrying, and 10m for the program). A lower value also shortens delays and pauses")

@@ -90,7 +90,10 @@ func (f *databaseFlags) open(ctx context.Context, all *servers.Campaign) (err er
 }
 
 func (k *kindFlags) open(ctx context.Context, into *servers.Campaign) error {
-	wanted := servers.Wanted{Paths: k.files, Port: fmt.Sprint(k.port)}
+	wanted := servers.Wanted{Paths: k.files}
+	if k.port != 0 {
+		wanted.Port = fmt.Sprint(k.port)
+	}
 	switch {
 	case len(k.files) == 1 && (k.files[0] == "empty" || k.files[0] == "--"): // live exec --postgres -- COMMAND
 		wanted.Paths = nil

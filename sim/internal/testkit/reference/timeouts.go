@@ -56,7 +56,7 @@ func timeouts(s *source, p *page) {
 	faultTimes(s, p)
 	p.text("## A program that collects records\nSome programs collect records, and write them later. The test measures the time between "+
 		"these writes, up to %.0f min, and the size of a batch, up to %d records. Its input then lasts for three such intervals, and an "+
-		"outage for at least two. It also sends enough records to fill a batch in each partition.",
+		"outage by default for at least two. It also sends enough records to fill a batch in each partition.",
 		probe.LongestPeriod.Minutes(), probe.LargestBatch)
 }
 
