@@ -14,7 +14,7 @@ import (
 //   - the reply to a Fetch is a poll: its records may be polled
 //   - the request of an OffsetFetch with a response assigns the partition
 //   - the call of a put or putif stores an object; its return tells the member
-//   - the call of a get with a response reads an object
+//   - the call of a get with a response reads an object, unless it fails
 //   - the request of a Produce of dead letters, or of an OffsetCommit; its reply tells the member
 //   - a crash or an exit ends a member
 //   - the audit has the final state
@@ -269,7 +269,7 @@ func (r *landingReader) look(e *model.Event, m int) {
 		return
 	}
 	x := r.ask(e)
-	if !x.heard() {
+	if !x.heard() || x.answer.Err != "" && x.answer.Err != "not-found" {
 		return
 	}
 	end, ok := r.ends[x.answer.Digest]

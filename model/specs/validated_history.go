@@ -321,6 +321,7 @@ type validatedReader struct {
 func (r *validatedReader) lookAhead() {
 	var end [mostValidatedMembers]uint8
 	var used, offset [mostValidatedMembers]bool
+	var nextAsk [mostValidatedMembers]*model.Event // if its position is used
 	events := r.h.Events()
 	for i := len(events) - 1; i >= 0; i-- {
 		e := &events[i]
@@ -333,7 +334,7 @@ func (r *validatedReader) lookAhead() {
 			r.ids[m] = e.TxnID
 		}
 		if e.Kind == model.Crash || e.Kind == model.Exit {
-			end[m], used[m], offset[m] = 0, false, false
+			end[m], used[m], offset[m], nextAsk[m] = 0, false, false, nil
 		}
 		if e.Kind != model.Request || lateRead(e) {
 			continue
@@ -354,7 +355,11 @@ func (r *validatedReader) lookAhead() {
 			used[m] = used[m] || r.part(e) != nil
 		case "OffsetFetch":
 			if _, ok := r.told(e); ok {
-				r.idle[e.Seq], used[m] = !used[m], false
+				// A request with an older generation may come after the one of a new assignment, and does not replace it.
+				isUsed := used[m] || nextAsk[m] != nil && nextAsk[m].Generation < e.Generation
+				if r.idle[e.Seq], used[m], nextAsk[m] = !isUsed, false, nil; isUsed {
+					nextAsk[m] = e
+				}
 			}
 		}
 	}
