@@ -126,7 +126,9 @@ func TestRelayLags(t *testing.T) {
 	} {
 		r := crashes.Reader{Procs: []string{"p/0"}}
 		r.Read(history("ask queue ok publish dequeue"), nil)
-		isOutOfOutbox := func(s crashes.Span) bool { return s.State.Early && slices.Contains(s.State.Facts(), "removed from table outbox") }
+		isOutOfOutbox := func(s crashes.Span) bool {
+			return s.State.Early && slices.Contains(s.State.Facts(), "removed from table outbox")
+		}
 		if got := slices.ContainsFunc(r.Read(history(script), nil).Spans, isOutOfOutbox); got != want {
 			t.Errorf("%s: removed before it is published: %v", script, got)
 		}
@@ -213,6 +215,20 @@ func TestCommitOfAnotherReplica(t *testing.T) {
 		r := crashes.Reader{Delivery: props.Delivery{Topic: "in", Compacted: compacted}, Procs: []string{"p/0", "p/1"}}
 		if got := slices.ContainsFunc(r.Read(h, nil).Spans, func(s crashes.Span) bool { return s.Sure }); got == compacted {
 			t.Errorf("compacted: %v, surely committed too early: %v", compacted, got)
+		}
+	}
+}
+
+// TestRebalanceInFirstRun delivers a record twice. The old owner writes it after the new one has committed it.
+func TestRebalanceInFirstRun(t *testing.T) {
+	for _, newOwner := range []string{"p/0", "p/1"} {
+		h := history("fetch fetch insert commit insert")
+		for i := 1; i <= 5; i++ {
+			h.Events()[i].Proc = newOwner
+		}
+		r := crashes.Reader{Delivery: props.Delivery{Topic: "in"}, Procs: []string{"p/0", "p/1"}}
+		if slices.ContainsFunc(r.Read(h, nil).Spans, func(s crashes.Span) bool { return s.State.Early }) {
+			t.Errorf("%s seems to commit too early", newOwner)
 		}
 	}
 }

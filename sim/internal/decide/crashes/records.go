@@ -18,6 +18,7 @@ type record struct {
 	guessed     bool      // its writes may be for a record of another topic
 	offset      int64
 	holder      *process
+	deliveries  int     // after a second one, a further write may be a repetition
 	sinks       []*sink // by name
 	committed   string  // the fact, or ""
 	parked      bool    // it needs no result, as after its dead letter
@@ -161,7 +162,7 @@ func (rs *records) deliver(p *process, r *record) {
 	for _, k := range r.sinks {
 		k.writes = 0
 	}
-	p.got = append(p.got, r)
+	p.got, r.deliveries = append(p.got, r), r.deliveries+1
 	rs.touch(p, r)
 }
 
@@ -316,7 +317,7 @@ func (rs *records) write(p *process, r *record, c props.Change, seq int64) {
 	if k.rows = max(k.rows+c.Rows, 0); c.Rows < 0 || k.last == seq {
 		return
 	}
-	if k.rows, k.last, k.writes = max(k.rows, 1), seq, k.writes+1; rs.learns {
+	if k.rows, k.last, k.writes = max(k.rows, 1), seq, k.writes+1; rs.learns && r.deliveries <= 1 {
 		rs.writes[c.Sink] = min(max(rs.writes[c.Sink], k.writes), mostWrites)
 	}
 	if r.committed == "" {
