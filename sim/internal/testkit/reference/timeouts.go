@@ -65,7 +65,8 @@ func faultTimes(s *source, p *page) {
 	plan := s.in("sim/internal/decide/faultplan")
 	p.text("## How long faults last\nA test tries some [faults](schedules.md#lines-for-faults) with several lengths. `down` stops a server, " +
 		"`downtime` stops your program, and `outage` cuts the network to Kafka. [The flag " +
-		"`--outage`](../explanations/clock.md#how-long-faults-last) sets the maximum for all three, and a low value also shortens the other faults.")
+		"`--outage`](../explanations/clock.md#how-long-faults-last) replaces the longest time of all three, " +
+		"and a low value also shortens the other faults.")
 	lengths := make(map[string][]ast.Expr) // by verb
 	for _, recipe := range nodes[*ast.CompositeLit](plan) {
 		if field(recipe, "lasts") == nil {
