@@ -101,3 +101,6 @@ func NamesDeadLetters(name string) bool { return baseline.DeadName.MatchString(n
 
 // NamesID reports whether a field is named like an ID, such as order_id or reference.
 func NamesID(field string) bool { return baseline.IDName.MatchString(field) }
+
+// PathPattern returns a path with * for what seems to differ from one write to the next: "lake/day=*/part-*.json".
+func PathPattern(path string) string { return baseline.PathPattern(path) }

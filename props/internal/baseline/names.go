@@ -113,6 +113,11 @@ func separator(server string) string {
 	return "/"
 }
 
+// PathPattern applies [fixed] to each part of a path. Unlike [Program.SinkAt], it needs no runs to learn from.
+func PathPattern(path string) string {
+	return strings.Join(list.Map(strings.Split(path, "/"), func(part string) string { return fixed(part, nil) }), "/")
+}
+
 // fixed replaces what varies in one part of a path by *: all from the first word that has a digit or looks random,
 // from a key of the input, or from "=". The extension stays.
 func fixed(part string, keys map[string]bool) string {

@@ -85,6 +85,36 @@ func TestCheckpointOfDeltaIsNoFlush(t *testing.T) {
 	}
 }
 
+// A merge writes the old rows into each new file. So their second write comes whenever the next record does.
+func TestMergeIsNoTimer(t *testing.T) {
+	const merges = `1 0s p/0 life 1 request Fetch 1 [orders/0 @0]
+2 1s world/0 life 1 request Produce 1 [orders/0 {id=a}]
+3 1s world/0 life 1 reply Produce 1 done of=2 [orders/0 @0 {@0 id=a}]
+4 2s p/0 life 1 call put 1 key=lake/part-1 [""/-1 {id=a}]
+5 2s p/0 life 1 return put 1 done of=4 key=lake/part-1 [""/-1 {id=a}]
+6 21s world/0 life 1 request Produce 2 [orders/0 {id=b}]
+7 21s world/0 life 1 reply Produce 2 done of=6 [orders/0 @1 {@1 id=b}]
+8 22s p/0 life 1 call put 2 key=lake/part-2 [""/-1 {id=a} {id=b}]
+9 22s p/0 life 1 return put 2 done of=8 key=lake/part-2 [""/-1 {id=a} {id=b}]
+`
+	const compacts = `10 601s p/0 life 1 call put 3 key=lake/part-3 [""/-1 {id=a} {id=b}]
+11 601s p/0 life 1 return put 3 done of=10 key=lake/part-3 [""/-1 {id=a} {id=b}]
+`
+	for _, names := range [][3]string{
+		{"part-1", "part-2", "part-3"},
+		{"01JGZ3K8Q4V7XW2M5N6P9RSTAB.json", "01JGZ3M0YHC8D1EFKQ5WZ7VNXB.json", "01JGZ4AWRT6B3PJS9MHD2KYQCE.json"},
+		{"part-VZhUqtRaeLxWnGsKyPdM.json", "part-k3JdQ_x8-LmZpT0aWyRb.json", "part-Q7wnEr-uHs_cVfXj2oNg.json"},
+	} {
+		rename := strings.NewReplacer("part-1", names[0], "part-2", names[1], "part-3", names[2])
+		for text, want := range map[string]string{merges: "", merges + compacts: "rewrites every 10m"} {
+			run := proptest.History(t, rename.Replace(text))
+			if found, _ := findIn(t, run, run); found.String() != want {
+				t.Errorf("with %s: want %q, got %q", names[0], want, found)
+			}
+		}
+	}
+}
+
 // Only the audit at the end of a run marks the commits to a table, so a probe that is still running sees them as other writes.
 func TestTwoCommitsToATableEndTheProbe(t *testing.T) {
 	const data, log = " put key=lake/orders/part-%d.parquet", " put key=lake/orders/_delta_log/0000000000000000000%d.json"

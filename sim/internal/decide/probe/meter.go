@@ -141,11 +141,13 @@ func (m *meter) seeCommit(e *model.Event) {
 	m.endWait(operation{step: policy.Commits}, passed, e.At)
 }
 
-// varying fits the parts of a name that differ from one write to the next.
+// varying fits the numbers in the name of a table or a topic, which may differ from one write to the next.
 var varying = regexp.MustCompile(`[0-9a-fA-F-]{8,}|\d+`)
 
 // seeWrite counts the first write of a record to a target, and the first one to another place there: a compaction may name its files
 // as the sink does. Further ones are snapshots, which go on for ever.
+//
+// Old records do not count in a write that also has new ones, as in a merge. They have waited for more input, and not for a timer.
 func (m *meter) seeWrite(e *model.Event) {
 	meaning, hasIDs := e.Meaning(), false
 	m.anyWriteAt = e.At
@@ -153,23 +155,27 @@ func (m *meter) seeWrite(e *model.Event) {
 		m.usesS3, m.uploads = true, max(m.uploads-1, 0)
 	}
 	for _, p := range e.Parts {
-		target := varying.ReplaceAllString(meaning.Sink+" "+meaning.Place+" "+p.Topic, "")
+		target := varying.ReplaceAllString(meaning.Sink+" "+props.PathPattern(meaning.Place)+" "+p.Topic, "")
 		var fresh, again []*record
 		for _, r := range m.recordsIn(p) {
 			hasIDs = true
-			at := recordAndTarget{r, target}
-			switch places := m.places[at]; {
+			switch places := m.places[recordAndTarget{r, target}]; {
 			case len(places) == 0:
 				fresh = append(fresh, r)
 			case len(places) == 1 && places[0] != meaning.Place:
 				again = append(again, r)
-			default:
-				continue
 			}
-			m.places[at] = append(m.places[at], meaning.Place)
 		}
-		m.endWaitForWrite(target, fresh, e)
-		m.endWaitForWrite(target+" again", again, e)
+		counted, name := fresh, target
+		if len(fresh) == 0 {
+			counted, name = again, target+" again"
+		}
+		for _, r := range counted {
+			if at := (recordAndTarget{r, target}); !slices.Contains(m.places[at], meaning.Place) { // a write may have a record twice
+				m.places[at] = append(m.places[at], meaning.Place)
+			}
+		}
+		m.endWaitForWrite(name, counted, e)
 	}
 	if !hasIDs && m.newest != nil && m.streaks[withoutIDs] == nil {
 		m.endWait(withoutIDs, []*record{m.first}, e.At)
