@@ -145,10 +145,8 @@ func (r *runIsolation) pollConnections(ctx context.Context, board *switchboard.B
 	for {
 		for _, pid := range r.copyLifePIDs() {
 			for _, server := range sockets.Below(pid).Dials {
-				// An unknown port at which nothing listens was one of a process that has ended.
 				to := netpolicy.At(server)
-				gone := to.Local() && netpolicy.Guess(to, "").Protocol == "" && len(sockets.AtPort(os.Getpid(), to.Port)) == 0
-				if !gone && !(server.Addr().IsLoopback() && board.Has(programs.Port(to.Port))) {
+				if !isFreePortOfTest(to) && !(server.Addr().IsLoopback() && board.Has(programs.Port(to.Port))) {
 					r.Saw(to)
 				}
 			}
@@ -157,4 +155,14 @@ func (r *runIsolation) pollConnections(ctx context.Context, board *switchboard.B
 			return
 		}
 	}
+}
+
+// isFreePortOfTest reports whether the test has or had a server at a port of this machine that is not usual for any protocol. If nothing
+// listens there, its process has ended. A new child of a life has the life's connections to such servers until its exec.
+func isFreePortOfTest(a netpolicy.Address) bool {
+	if !a.Local() || netpolicy.Guess(a, "").Protocol != "" {
+		return false
+	}
+	listeners := sockets.AtPort(os.Getpid(), a.Port)
+	return len(listeners) == 0 || listeners.HeldBy([]int{os.Getpid()})
 }
