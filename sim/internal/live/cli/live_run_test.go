@@ -23,6 +23,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/live/run/worlds"
 	"github.com/hopcheck/hopcheck/sim/internal/play/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/terminal/exit"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // runs has worlds run with three SIGKILLs each, then one that is killed itself.
@@ -34,11 +35,8 @@ func runs(t *testing.T, s *local.Stack) {
 			t.Run(world, func(t *testing.T) {
 				t.Parallel()
 				l := runLive(t, s, "run", "--world", world, "--seed", "1", "--out", out)
-				all := l.Kills == 3 && len(l.Unfired) == 0
-				if world == greeting.Name { // its first run says where, and the next is another
-					all = l.Kills+len(l.Unfired) == 3
-				}
-				if l.Verdict != "held" || !all || l.Others > 0 {
+				// A replica that starts late may get no second turn. wellFormed checks that the event of such a kill never came.
+				if l.Verdict != "held" || l.Kills == 0 || l.Kills+len(l.Unfired) != 3 || l.Others > 0 {
 					t.Errorf("%+v: want that all held, with 3 kills", l)
 				}
 				wellFormed(t, l)
@@ -97,11 +95,16 @@ func wellFormed(t *testing.T, l runLine) {
 			h.Len(), h.Digest(), l.Events, l.Digest)
 	}
 	events := h.Events()
-	crashes := 0
+	crashes, healed := 0, false
 	for i := range events {
 		e := &events[i]
 		if e.Kind == model.Crash {
 			crashes++
+		}
+		healed = healed || e.Kind == model.Heal
+		isAtEvent := func(line string) bool { return schedule.MustFault(line).At == schedule.PointOf(e) }
+		if !healed && slices.ContainsFunc(l.Unfired, isAtEvent) {
+			t.Errorf("event %d has come, but its fault did not strike: %q", e.Seq, l.Unfired)
 		}
 		if (e.Kind == model.Reply || e.Kind == model.Return) && e.Of == 0 {
 			t.Errorf("event %d answers nothing", e.Seq)
