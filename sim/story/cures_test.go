@@ -110,6 +110,7 @@ var mistakes = []mistake{
 	{"movesKeys", cause.KeyMoves, movesKeys, []string{"including those without a leader"}, "which has the same key"},
 	{"namesAtRandom", cause.NotIdempotent, namesAtRandom, []string{"topic, partition and first offset"}, "delivered again"},
 	{"extendsObject", cause.NotIdempotent, extendsObject, []string{"Keep the last offset"}, "delivered again"},
+	{"extendsOldObject", cause.LostUpdate, extendsOldObject, []string{"If-Match"}, "overwrites the newer one"},
 	{"numbersObjects", cause.ReusesName, numbersObjects, []string{"a UUID", "the first and the last offset"}, "uses the same name"},
 	{"spools", cause.DeletesOnlyCopy, spools, []string{"only after the new one"}, "> delete lake/pending/"},
 	{"namesByMinute", cause.NameFromClock, namesByMinute, []string{"its timestamp"}, "the time of the write"},

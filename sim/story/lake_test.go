@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io/fs"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -194,17 +195,38 @@ func land(j *testprograms.Job, all []*kgo.Record) int64 {
 	return all[0].Offset + int64(strings.Count(j.Get(key), "\n"))
 }
 
-// extendsObject has one object for each partition. Each line ends with its offset.
-func extendsObject(cure string) sim.Hop {
+func extendsObject(cure string) sim.Hop { return extending(cure != uncured, cure != uncured) }
+
+func extendsOldObject(cure string) sim.Hop { return extending(true, cure != uncured) }
+
+// extending has one object for each partition, whose lines end with their offsets. It skips known offsets, or checks each put by a condition.
+func extending(skips, checks bool) sim.Hop {
 	h := toLake(sim.ExactlyOnce, func(j *testprograms.Job) {
 		for _, p := range j.Parcels {
-			key := fmt.Sprint("lake/raw/", p.In)
-			body := j.Get(key)
-			if end := fmt.Sprintf(`"offset":%d}`, p.At); cure == uncured || !strings.Contains(body, end) {
-				j.Put(key, fmt.Sprintf("%s{\"id\":%q,%s\n", body, p.ID, end))
-			}
+			j.Try(func() error { return addLine(j.Ctx, p, skips, checks) })
 		}
 	})
 	h.Replicas = 1
 	return h
+}
+
+func addLine(ctx context.Context, p testprograms.Parcel, skips, checks bool) error {
+	store, key, end := sim.EnvOf(ctx).Objects, fmt.Sprint("lake/raw/", p.In), fmt.Sprintf(`"offset":%d}`, p.At)
+	for {
+		body, etag, err := store.Get(ctx, key)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		if skips && strings.Contains(string(body), end) {
+			return nil
+		}
+		body = fmt.Appendf(nil, "%s{\"id\":%q,%s\n", body, p.ID, end)
+		if !checks {
+			_, err := store.Put(ctx, key, body)
+			return err
+		}
+		if done, _, err := store.PutIf(ctx, key, body, etag); done || err != nil {
+			return err
+		}
+	}
 }

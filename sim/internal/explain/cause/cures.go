@@ -53,7 +53,7 @@ var curesForRepeat = choices{
 	{repeatsTableCommit, "Keep the offsets in the table's commit (Delta: a transaction ID for each partition; Iceberg: a property of " +
 		"the snapshot), and skip the records up to them before each try. Or merge by the ID of the record instead of appending."},
 	{allOf(repeatsObject, repeatsUnderSameName), "Keep the last offset of each partition in the object or in its metadata, " +
-		"and skip the records up to it."},
+		"and skip the records up to it. " + conditionalPut},
 	{allOf(repeatsObject, repeatsSparkFile), "Spark repeats a batch after a failure. Use its file sink instead of foreachBatch, " +
 		"or overwrite a folder that is named by the ID of the batch."},
 	{repeatsObject, "Name an object only by topic, partition and first offset. A repeated batch can have another length, so put it with " +
@@ -127,6 +127,10 @@ var (
 	curesForFailedRead    = only("Tell a failed read from one that has found nothing. After an error, read again, or exit the process without a commit.")
 	curesForShorterObject = only("Let one name stand for one content: put the partition, the first offset and the last offset into " +
 		"the name of an object. A record can then be in two objects.")
+	curesForOldObject = only(conditionalPut)
 )
+
+const conditionalPut = "Put the object only if it has not changed since you read it (If-Match, or If-None-Match for a new one). " +
+	"If it has, read it again."
 
 func only(cure string) choices { return choices{{always, cure}} }

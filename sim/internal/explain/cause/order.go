@@ -118,19 +118,43 @@ func firstTryArrivesLate(c *failure) *evidence {
 	return nil
 }
 
-// shorterObject finds an object that a former owner of the partition replaces by one with only some of its records.
-func shorterObject(c *failure) *evidence {
-	own := c.Steps.Where(func(s *trace.Step) bool { return s.Effective() && s.Server() == model.ObjectStore && s.Has(c.Record) }).Last()
+// replacedObject returns the put that has stored the record, and that of another life which replaces it without the record. Or both are nil.
+func replacedObject(c *failure) (own, late *trace.Step) {
+	own = c.Steps.Where(func(s *trace.Step) bool { return s.Effective() && s.Server() == model.ObjectStore && s.Has(c.Record) }).Last()
 	if own == nil || len(c.Missing()) > 0 {
-		return nil
+		return nil, nil
 	}
-	late := c.Rivals(own).Last()
+	late = c.Rivals(own).Last()
 	replacedByOther := late != nil && late.Ended() >= own.Ended() && !late.With(own)
 	if !replacedByOther || !late.Named || late.Has(c.Record) {
+		return nil, nil
+	}
+	return own, late
+}
+
+// readsOfObject returns those of the object that a step writes.
+func readsOfObject(c *failure, put *trace.Step) trace.Steps {
+	return c.Run.Steps.In(trace.Read).Where(func(s *trace.Step) bool { return s.Meaning().Place == put.Meaning().Place })
+}
+
+// objectChangesBetweenReadAndPut finds a put that builds on an old version of its object.
+func objectChangesBetweenReadAndPut(c *failure) *evidence {
+	own, late := replacedObject(c)
+	if own == nil {
 		return nil
 	}
-	// A program that reads the object adds to it, so it needs that name.
-	if slices.ContainsFunc(c.Run.Steps.In(trace.Read), func(s *trace.Step) bool { return s.Meaning().Place == own.Meaning().Place }) {
+	read := readsOfObject(c, late).Where(late.With).Before(late).Last()
+	if read == nil || read.Ended() >= own.Ended() {
+		return nil
+	}
+	return shownBy(trace.Steps{read, own, late}, "%s builds on a version that was read before the record was added, and overwrites the newer one.",
+		late.Name())
+}
+
+// shorterObject finds an object that a former owner of the partition replaces by one with only some of its records.
+func shorterObject(c *failure) *evidence {
+	own, late := replacedObject(c)
+	if own == nil || len(readsOfObject(c, own)) > 0 { // a program that reads the object adds to it, so it needs that name
 		return nil
 	}
 	for _, one := range late.Records {

@@ -160,6 +160,7 @@ var rules = []rule{
 	{cause: ReordersPoll, needs: facts{isOutOfOrder, writesPollInOtherOrder}},
 	{cause: SkipsOlder, needs: facts{isOutOfOrder, newerRowIsSentFirst}},
 	{cause: LostUpdate, needs: facts{isWrongStateWithoutLoss, rowChangesBetweenReadAndWrite}},
+	{cause: LostUpdate, needs: facts{isLost, objectChangesBetweenReadAndPut}, cures: curesForOldObject},
 	{cause: StateInMemory, needs: facts{isWrongStateWithoutLoss, takesOverWithoutReading}, unless: facts{hasFramework}},
 
 	// After a quiet time.
