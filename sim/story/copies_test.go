@@ -139,10 +139,13 @@ func removeAfterAnyResult(j job, key string) {
 }
 
 func spools(cure string) sim.Hop {
+	finish := sendAndRemove
 	if cure == uncured {
-		return spooling(removeAndSend, true)
+		finish = removeAndSend
 	}
-	return spooling(sendAndRemove, true)
+	h := spooling(finish, true)
+	h.Without = []string{"deploy"} // it recovers only at its start, so it would miss what an old process leaves after that
+	return h
 }
 
 // takesRowsAtStart keeps parcels in a table until they are sent. At its start, it deletes those that are left, and then sends them.
