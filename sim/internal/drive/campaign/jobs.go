@@ -45,6 +45,7 @@ type jobResult struct {
 	Outcome         *faultplan.Outcome // of a trial
 	// Broken names the property that has broken, and its schedule. Error says why the job could not be finished.
 	Broken, Error string
+	found         *finding // if Broken is set, in the process that has run the job
 }
 
 // jobRunner is the part of one process.
@@ -208,7 +209,7 @@ func (r *jobRunner) runApart(j job, progress func(*Report) bool) jobResult {
 	case err != nil:
 		result.Error = err.Error()
 	case found != nil:
-		result.Broken = fmt.Sprintf("%s, by this schedule:\n%s", found.property, found.originalSchedule)
+		result.found, result.Broken = found, fmt.Sprintf("%s, by this schedule:\n%s", found.property, found.originalSchedule)
 	case !builder.report.Stopped:
 		result.Report = builder.report
 	}
@@ -238,9 +239,20 @@ func (c Campaign) RunAsWorker(t *testing.T) {
 		if result.Error != "" {
 			return
 		}
+		// The main process does not wait for a slow worker, so it may never read this result.
+		if result.found != nil && r.holdsAgain(result.found) {
+			t.Error(result.errKeepsState())
+			return
+		}
 		if r.overMemoryLimit() {
 			pool.RetireThisWorker()
 			return
 		}
 	}
+}
+
+// holdsAgain plays the schedule of a finding once more, and reports whether its property now holds.
+func (r *jobRunner) holdsAgain(f *finding) bool {
+	res, err := r.player.play(f.originalSchedule)
+	return err == nil && !breaksProperty(res, f.property)
 }

@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"sync"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
@@ -77,8 +78,8 @@ func newSubject(t *testing.T) *subject {
 	return s
 }
 
-// violates is a further way for a property: it reports a violation, only this once.
-const violates = "violates"
+// These are further ways for a property: it reports a violation, only this once. A late one waits until the main process is done.
+const violates, violatesLate = "violates", "violates late"
 
 // enter is the first line of each callback. It reports whether a property is to be violated.
 func (s *subject) enter(callback string) bool {
@@ -92,10 +93,13 @@ func (s *subject) enter(callback string) bool {
 	if err := os.WriteFile(struckFile, nil, 0o600); err != nil {
 		panic(err)
 	}
-	if s.Way != violates {
-		ways[s.Way](s.t)
+	for s.Way == violatesLate && workerpool.ParentPoolIfWorker().WorkerShouldContinue() {
+		time.Sleep(10 * time.Millisecond)
 	}
-	return s.Way == violates
+	if fail := ways[s.Way]; fail != nil {
+		fail(s.t)
+	}
+	return s.Way == violates || s.Way == violatesLate
 }
 
 func (s *subject) program() func(context.Context) error {

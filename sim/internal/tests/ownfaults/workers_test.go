@@ -30,7 +30,9 @@ func TestWorkerFailsInCleanup(t *testing.T) {
 }
 
 func TestViolationThatOnlyWorkerSees(t *testing.T) {
-	withWorker(t, fault{Callback: "Property", Way: violates, Nth: 10}).wantNoVerdict(t, "has broken once, and then held: anything")
+	for _, way := range []string{violates, violatesLate} {
+		withWorker(t, fault{Callback: "Property", Way: way, Nth: 10}).wantNoVerdict(t, "has broken once, and then held: anything")
+	}
 }
 
 func TestWorkerDies(t *testing.T) {
