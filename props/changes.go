@@ -15,6 +15,8 @@ type Change struct {
 	Role        Role
 	IDs         []string
 	Rows        int // 1 if it adds the row, -1 if it removes it, and otherwise 0
+	// Uncounted says that a record has no fixed number of rows in the sink, as in snapshots. So one row is all that it must have.
+	Uncounted bool
 }
 
 // Changes returns all that a run has committed to its sinks, row by row. What was sent to a fake counts as a result.
@@ -22,7 +24,7 @@ func (d Delivery) Changes(h *model.History) (all []Change) {
 	run := d.run(h)
 	for _, r := range run.Rows {
 		k := run.Sink(run.Of(r).Whole)
-		c := Change{Sink: k.Name, Place: r.Place, Role: Role(k.Role), IDs: r.IDs, Rows: 1}
+		c := Change{Sink: k.Name, Place: r.Place, Role: Role(k.Role), IDs: r.IDs, Rows: 1, Uncounted: k.Uncounted && k.Stated.Rows == 0}
 		if r.Request && r.Stored || k.Stated.Role == baseline.Ignored && r.IDs == nil {
 			continue
 		} else if r.Request && k.Stated.Role == "" {

@@ -323,7 +323,7 @@ func (rs *records) write(p *process, r *record, c props.Change, seq int64) {
 	if r.committed == "" {
 		k.beforeCommit++
 	}
-	mayBeRepeat := had && k.beforeCommit >= rs.writes[c.Sink]
+	mayBeRepeat := had && (c.Uncounted || k.beforeCommit >= rs.writes[c.Sink])
 	further := k.writes > k.most && k.writes <= max(rs.writes[c.Sink], 1)
 	if further {
 		k.most = k.writes

@@ -2,6 +2,7 @@ package campaigns
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -188,6 +189,34 @@ func TestLakeCampaigns(t *testing.T) {
 				t.Errorf("no row for the commit, or no kill before it:\n%v\n%v", r.Table, r.Table.Crashes.States)
 			}
 		})
+	}
+}
+
+// TestSnapshots has a program that stores all its records so far after each poll. The later copies of a record are no results that it lacks.
+func TestSnapshots(t *testing.T) {
+	for _, commitsFirst := range []bool{false, true} {
+		h := toLake(nil, sim.AtLeastOnce)
+		h.Run = func(ctx context.Context) error {
+			var all []Parcel
+			return Polling(func(j *Job) {
+				if commitsFirst {
+					j.Commit()
+				}
+				all = append(all, j.Parcels...)
+				j.Put(fmt.Sprintf("lake/snapshots/%016x.json", rand.Uint64()), AsJSON(all))
+			})(ctx)
+		}
+		w, err := simtest.HopWorld(t, h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := campaign.Campaign{World: w, Seed: 1, Schedules: 80}.Run(t)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if want := map[bool]verdict.Status{false: verdict.Held, true: verdict.Broken}[commitsFirst]; r.Conclusion.Status != want {
+			t.Errorf("commits first: %t, got %+v", commitsFirst, r.Conclusion)
+		}
 	}
 }
 
