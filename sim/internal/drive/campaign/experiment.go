@@ -8,18 +8,23 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// This file plays an experiment: one more run, whose fault makes two possible causes of a failure behave differently.
+// This file has experiments. Each is one more run, whose fault makes two possible causes of a failure behave differently.
 // For example, a late response to Produce shows whether the program waits for it before it commits.
 
-// tellCausesApart returns the history of the experiment for a failure, or nil if it needs none or none can be played.
-func (e failureExplainer) tellCausesApart(f *Failure, baseline []*model.History) *model.History {
+// experiment returns its schedule, if the present story of a failure needs it.
+type experiment func(f *Failure, baseline []*model.History) (_ schedule.Schedule, needed bool)
+
+// experiments are played in this order. A program that turns out to make no retry may not even wait.
+func (e failureExplainer) experiments() []experiment {
+	return []experiment{scheduleWithNonRetriableError, e.scheduleWithLateResponse}
+}
+
+// tellCausesApart returns the history of an experiment, or nil if the failure does not need it or it cannot be played.
+func (e failureExplainer) tellCausesApart(x experiment, f *Failure, baseline []*model.History) *model.History {
 	if f.Story == nil || f.Story.Cause == nil {
 		return nil
 	}
-	s, needed := e.scheduleWithLateResponse(f, baseline)
-	if !needed {
-		s, needed = scheduleWithNonRetriableError(f, baseline)
-	}
+	s, needed := x(f, baseline)
 	if !needed || !e.player.allowedFaults().allows(s.Faults[0]) {
 		return nil
 	}
@@ -30,10 +35,9 @@ func (e failureExplainer) tellCausesApart(f *Failure, baseline []*model.History)
 	return res.History
 }
 
-// scheduleWithLateResponse shows whether the program waits for its Produce. A simulation does not need it, because its stacks show
-// who waits for a request.
+// scheduleWithLateResponse shows whether the program waits for its Produce.
 func (e failureExplainer) scheduleWithLateResponse(f *Failure, baseline []*model.History) (_ schedule.Schedule, needed bool) {
-	if hasSecondCause := f.Story.Cause.Or != nil; !hasSecondCause || e.player.runner.Exact {
+	if hasSecondCause := f.Story.Cause.Or != nil; !hasSecondCause {
 		return schedule.Schedule{}, false
 	}
 	proc, kind := cause.ProduceToDelay(f.Result.History, f.Broken[0], baseline)

@@ -38,10 +38,12 @@ func (e failureExplainer) explain(f *Failure) {
 	f.Broken = cause.StuckFirst(h, f.Broken)
 	f.Story = e.explainViolation(f.Schedule, h, f.Broken[0], baseline)
 	e.checkIfAcceptingRiskHelps(f)
-	// Each of the next two steps adds evidence, so the story is told again.
-	if experiment := e.tellCausesApart(f, baseline); experiment != nil {
-		baseline = append(baseline, experiment)
-		f.Story = e.explainViolation(f.Schedule, h, f.Broken[0], baseline)
+	// Each of the next steps adds evidence, so the story is told again.
+	for _, x := range e.experiments() {
+		if played := e.tellCausesApart(x, f, baseline); played != nil {
+			baseline = append(baseline, played)
+			f.Story = e.explainViolation(f.Schedule, h, f.Broken[0], baseline)
+		}
 	}
 	if runner.Locate != nil && (f.Story != nil || runner.Exact) { // a simulation always ends with the run that failed
 		runner.Locate(f, baseline)

@@ -86,6 +86,14 @@ func (l *lateResponse) commitsNewRecord() bool {
 	})
 }
 
+// writesNewRecord is for a client that holds back its next Produce until the response, while the program goes on to its other sinks.
+func (l *lateResponse) writesNewRecord() bool {
+	return slices.ContainsFunc(l.newRecords, func(one *trace.Record) bool {
+		write := one.Steps.In(trace.Write).Where(l.produce.With).First()
+		return write != nil && write.Seq < l.produce.Ended()
+	})
+}
+
 func waitsForLateResponse(c *failure) *evidence {
 	late := lateResponseOf(c)
 	return holdsIf(late != nil && !late.commitsNewRecord())
@@ -94,7 +102,10 @@ func waitsForLateResponse(c *failure) *evidence {
 // goesOnWithoutResponse also needs several records under way. Otherwise a reader may commit, while a worker waits for each response.
 func goesOnWithoutResponse(c *failure) *evidence {
 	late := lateResponseOf(c)
-	if late == nil || !late.commitsNewRecord() || !sendsSeveralIn(late.run, late.produce) {
+	if late == nil || !late.commitsNewRecord() || !sendsSeveralIn(late.run, late.produce) && !late.writesNewRecord() {
+		return nil
+	}
+	if stackShowsWait := c.loss.waiter() != "" && !c.Run.History.RealTime(); stackShowsWait {
 		return nil
 	}
 	return shownBy(nil, "In another run, the program commits further records while a response is %v late.", ResponseDelay)
