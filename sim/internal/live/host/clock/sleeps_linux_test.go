@@ -37,20 +37,24 @@ func init() {
 	roles["nanosleep"], roles["Sleep"], roles["ticks"] = sleeper(nanosleep), sleeper(time.Sleep), countTicks
 	roles["real-timer"], roles["rush"], roles["skip"] = awaitRealTimer, rush, skip
 	// This prints how far the clock has jumped during a program, which a busy machine can only lessen, and what was stretched.
-	roles["counts"] = func(command []string) {
+	roles["counts"] = func(args []string) {
 		Start()
-		go func() { // a jump to this timer would make a sleep of 100 ms 70% late
-			for {
-				nanosleep(170 * time.Millisecond)
+		go func() {
+			for period := must(time.ParseDuration(args[0])); period > 0; {
+				nanosleep(period)
 			}
 		}()
-		check(exec.Command(command[0], command[1:]...).Run())
+		check(exec.Command(args[1], args[2:]...).Run())
 		fmt.Println(Ahead(), Stretched())
 	}
 }
 
-func jumpedDuring(t *testing.T, command ...string) (_ time.Duration, stretched string) {
-	jumped, stretched, _ := strings.Cut(onClock(t, append([]string{"counts"}, command...)...), " ")
+// A jump to otherTimer would make a sleep of 100 ms 70% late.
+const otherTimer, noTimer = 170 * time.Millisecond, 0
+
+// jumpedDuring runs a command beside a timer that fires again and again.
+func jumpedDuring(t *testing.T, timer time.Duration, command ...string) (_ time.Duration, stretched string) {
+	jumped, stretched, _ := strings.Cut(onClock(t, append([]string{"counts", timer.String()}, command...)...), " ")
 	return must(time.ParseDuration(jumped)), stretched
 }
 
@@ -74,7 +78,7 @@ func TestSleepsAddUp(t *testing.T) {
 				if name == "Go" || name == "Node" { // they wait in whole milliseconds, so on any clock a sleep may take one more
 					most += sleeps * time.Millisecond
 				}
-				jumped, stretched := jumpedDuring(t, append(command, fmt.Sprint(sleeps), fmt.Sprint(ms))...)
+				jumped, stretched := jumpedDuring(t, otherTimer, append(command, fmt.Sprint(sleeps), fmt.Sprint(ms))...)
 				if t.Log(jumped); jumped > most || ms == 100 && jumped <= time.Second || stretched != "" {
 					t.Errorf("the clock has jumped by %v in sleeps of %v in all, and has stretched %q", jumped, sum, stretched)
 				}
@@ -87,19 +91,19 @@ func TestSleepsAddUp(t *testing.T) {
 func TestEndlessPollingIsNamed(t *testing.T) {
 	poller := t.TempDir() + "/poller"
 	check(os.Symlink(must(os.Executable()), poller))
-	jumped, stretched := jumpedDuring(t, "sh", "-ec", `"$0" nanosleep 10020 0.001; "$0" nanosleep 600 1`, poller)
+	jumped, stretched := jumpedDuring(t, otherTimer, "sh", "-ec", `"$0" nanosleep 10020 0.001; "$0" nanosleep 600 1`, poller)
 	if stretched != "poller" || jumped < 2*time.Second {
 		t.Errorf("the clock has jumped by %v, and has stretched %q", jumped, stretched)
 	}
 }
 
-// TestUpkeepWaitsLonger has five sleeps of 1 s, because the kernel still ends each one after that real time. The name
-// of the file becomes that of the thread.
+// TestUpkeepWaitsLonger has five sleeps of 1 s, because the kernel still ends each one after that real time. Without another
+// timer, one jump in that time is enough. The name of the file becomes that of the thread.
 func TestUpkeepWaitsLonger(t *testing.T) {
 	for name, longer := range map[string]bool{"G1 Service": true, "G1 Refine#0": true, "kafka-coordinat": false, "G1 Server": false} {
 		program := t.TempDir() + "/" + name
 		check(os.Symlink(must(os.Executable()), program))
-		if jumped, stretched := jumpedDuring(t, program, "nanosleep", "5", "1000"); jumped > 10*time.Second != longer || stretched != "" {
+		if jumped, stretched := jumpedDuring(t, noTimer, program, "nanosleep", "5", "1000"); jumped > 10*time.Second != longer || stretched != "" {
 			t.Errorf("%s: the clock has jumped by %v, and has stretched %q", name, jumped, stretched)
 		}
 	}
