@@ -30,6 +30,7 @@ func (r *reportBuilder) countFaultsDuringProcessing(h *model.History) {
 
 // add counts the faults of a run. A process is busy with a record between its Fetch and its commit. If the work goes on after the commit,
 // as with the relay of an outbox, it is busy until the last sink. An HTTP request keeps it busy until the response and the last write.
+// That holds for each process of the service, because a relay may get the record before the response, by a query that shows no ID.
 func (n *InHand) add(h *model.History, d *props.Delivery) {
 	topics, programOf := d.Topics(), func(string) string { return "" }
 	if d.Pipeline != nil { // each program has its own input and sinks
@@ -37,10 +38,10 @@ func (n *InHand) add(h *model.History, d *props.Delivery) {
 	}
 	type process struct {
 		inhand.Process
-		openRequests int
-		busyUntil    int64 // the event that brings its fetched records to their last sink
+		busyUntil int64 // the event that brings its fetched records to their last sink
 	}
 	processes := make(map[model.Incarnation]*process)
+	openRequests := make(map[model.Incarnation]int) // only of processes that have some
 	view, lastSink := model.NewView(), lastSinkOfEachRecord(h, programOf)
 	var rest engine.Rest // knows whether some request still lacks its record
 	for i := range h.Events() {
@@ -54,20 +55,25 @@ func (n *InHand) add(h *model.History, d *props.Delivery) {
 		rest.Apply(e)
 		switch p.See(e); {
 		case e.Op == "ask":
-			p.openRequests++
+			openRequests[e.Incarnation()]++
+		case e.Op == "answer" && openRequests[e.Incarnation()] > 1:
+			openRequests[e.Incarnation()]--
 		case e.Op == "answer":
-			p.openRequests--
+			delete(openRequests, e.Incarnation())
 		case e.Kind == model.Reply && e.Op == "Fetch":
 			for _, id := range e.RecordIDs() {
 				p.busyUntil = max(p.busyUntil, lastSink[recordIn{programOf(e.Proc), id}])
 			}
 		case e.Kind.Injected():
-			owesWrite := d.Request != "" && d.Pipeline == nil && rest.Owes()
+			owesWrite := d.Request != "" && d.Pipeline == nil && (len(openRequests) > 0 || rest.Owes())
 			servesOthers := d.Pipeline != nil && p.GetsRecordsElsewhere()
 			holds := slices.ContainsFunc(topics, func(topic string) bool { return p.Holds(view, topic) })
-			if holds || e.Seq < p.busyUntil || p.openRequests > 0 || owesWrite || servesOthers || beginsAtDelivery(e) {
+			if holds || e.Seq < p.busyUntil || openRequests[e.Incarnation()] > 0 || owesWrite || servesOthers || beginsAtDelivery(e) {
 				n.count(e)
 			}
+		}
+		if e.Kind == model.Crash || e.Kind == model.Exit {
+			delete(openRequests, e.Incarnation())
 		}
 	}
 }

@@ -100,3 +100,33 @@ func TestInHandUntilLastSink(t *testing.T) {
 		}
 	}
 }
+
+// TestInHandBeforeResponse kills a relay, which may get a record before the service has responded to its request.
+func TestInHandBeforeResponse(t *testing.T) {
+	of := func(proc string, kind model.Kind, op, topic string) model.Event {
+		parts := []model.Part{{Topic: topic, Records: []model.Record{{ID: "a"}}}}
+		return model.Event{Proc: proc, Life: 1, Kind: kind, Op: op, Outcome: model.Done, Parts: parts}
+	}
+	ask, answer := of("program/0", model.Note, "ask", model.HTTPRequests), of("program/0", model.Note, "answer", model.HTTPRequests)
+	ask.Outcome = model.NoOutcome
+	published, exit := of("relay/0", model.Reply, "Produce", "events"), model.Event{Proc: "program/0", Life: 1, Kind: model.Exit}
+	for name, c := range map[string]struct {
+		before []model.Event
+		kills  int
+	}{
+		"before the request":          {nil, 0},
+		"before the response":         {[]model.Event{ask}, 1},
+		"before the record":           {[]model.Event{ask, answer}, 1},
+		"after the record":            {[]model.Event{ask, answer, published}, 0},
+		"after the service has ended": {[]model.Event{ask, exit}, 0},
+	} {
+		h := new(model.History)
+		for _, e := range append(c.before, model.Event{Proc: "relay/0", Life: 1, Kind: model.Crash}) {
+			h.Append(e)
+		}
+		var n InHand
+		if n.add(h, &props.Delivery{Request: "POST /orders"}); n.Kills != c.kills {
+			t.Errorf("%s: %+v", name, n)
+		}
+	}
+}
